@@ -27,6 +27,7 @@ type batch struct {
 	passengers []*passenger
 	size       int // at least that of the body, in bytes
 	unsettled  atomic.Int32
+	cluster    string // the response's clusterHeader
 
 	ctx    context.Context // belongs to no caller
 	cancel context.CancelFunc
@@ -82,7 +83,7 @@ func (s *server) sendBatch(b *batch, slot *time.Timer) {
 	}
 	for _, p := range b.passengers {
 		if sendAlone {
-			b.settle(p, result{})
+			b.settle(p, result{inDoubt: failure.Outcome != ProblemOutcomeNotApplied})
 		} else {
 			own := *failure
 			b.settle(p, result{failure: &own})
@@ -90,8 +91,8 @@ func (s *server) sendBatch(b *batch, slot *time.Timer) {
 	}
 }
 
-// fallbackFor returns how long to do without batches after one has failed as a whole. sendAlone means that none of its calls was made, and
-// that each may succeed as a request of its own.
+// fallbackFor returns how long to do without batches after one has failed as a whole. sendAlone means that each of its calls may succeed
+// as a request of its own.
 func fallbackFor(failure *Error) (pause time.Duration, sendAlone bool) {
 	status := failure.Status
 	switch {
@@ -122,6 +123,7 @@ func (s *server) exchangeBatch(b *batch) *Error {
 	}
 	defer response.Body.Close()
 
+	b.cluster = response.Header.Get(clusterHeader)
 	buffer := responseBuffers.Get().(*bytes.Buffer)
 	defer recycle(buffer)
 	switch {
@@ -243,7 +245,7 @@ func (b *batch) readWhole(body io.Reader, buffer *bytes.Buffer) error {
 // readAnswer settles the passenger that an answer is for. It ignores a malformed answer, and keeps no part of the decoder's text.
 func (b *batch) readAnswer(d *wire.Decoder) {
 	id := -1
-	var r reply
+	r := reply{cluster: b.cluster}
 	var headers string
 	for name := range d.Fields() {
 		switch name {

@@ -46,6 +46,7 @@ func (h header) apply(c *call) error {
 	}
 	if h.name == keyHeader {
 		c.key = strings.TrimSpace(h.value) // HTTP would trim it but a batch would not, and a retry may take the other way
+		c.ownKey = true
 		return nil
 	}
 	c.headers = slices.DeleteFunc(c.headers, func(earlier header) bool { return earlier.name == h.name })
@@ -82,9 +83,11 @@ type call struct {
 	query   url.Values
 	headers []header // the caller's, without the idempotency key
 	key     string
+	ownKey  bool   // the caller has chosen key
 	target  string // path and query
 	payload []byte
 
+	greets  bool // see greeting
 	inDoubt bool // an earlier attempt may have been applied, or may still be
 }
 
@@ -177,6 +180,9 @@ func (c *call) repeatable() bool { return c.method == http.MethodGet || c.keyed 
 
 // isConfirmation reports whether the call confirms a hold. Its hold and reference do the work of an idempotency key.
 func (c *call) isConfirmation() bool { return c.path == "/v1/reservations/{hold_id}/confirm" }
+
+// mayBeRetry reports whether the caller may have made the same write before, in a call that the client knows nothing of.
+func (c *call) mayBeRetry() bool { return c.ownKey || c.isConfirmation() }
 
 func (c *call) payment() *PaymentRequest {
 	switch body := c.body.(type) {

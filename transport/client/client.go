@@ -15,7 +15,7 @@ import (
 // Config holds the servers' URLs and the caller's credentials.
 type Config struct {
 	// Server is a URL such as https://tickets.example.com, or the URLs of a cluster's nodes, separated by commas. The client uses the
-	// first until it fails.
+	// first until it fails. It keeps to the first cluster that accepts it, or to one that replaces that.
 	Server string
 	Key    string // an API key's secret; not needed for a server without keys
 

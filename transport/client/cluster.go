@@ -23,13 +23,18 @@ type cluster struct {
 	servers []*server
 	current atomic.Pointer[server]
 
-	mu sync.Mutex // for changes of current, and for each server's avoidUntil
+	wanted  atomic.Pointer[string] // the value of clusterHeader in requests
+	greeted atomic.Bool
+
+	mu       sync.Mutex // for changes of current, for greeting, and for each server's avoidUntil and isolated
+	greeting *greeting  // nil unless one is in flight
 }
 
 type server struct {
 	cluster    *cluster
 	url        string
 	avoidUntil time.Time // zero if it has never failed
+	isolated   bool      // it has refused liveCluster
 	queue      queue
 	health     health
 }
@@ -44,12 +49,22 @@ func newCluster(config Config, urls []string) *cluster {
 		c.servers = append(c.servers, s)
 	}
 	c.current.Store(c.servers[0])
+	c.wanted.Store(new(liveCluster))
+	if len(urls) == 1 { // whoever names only a copy means it
+		c.wanted.Store(new(anyCluster))
+		c.greeted.Store(true)
+	}
 	return c
 }
 
 // after returns the server for the attempt that follows a failure at s.
-func (c *cluster) after(s *server, failure *Error) *server {
+func (c *cluster) after(s *server, k *call, failure *Error) *server {
 	switch {
+	case failure.Code == "wrong_cluster":
+		c.noteRefusal(s)
+		c.leave(s, avoidAfterSilence, nil)
+	case failure.refusesClientsKey(k):
+		c.leave(s, avoidAfterSilence, nil)
 	case failure.blamesServer() && (failure.Status == 0 || failure.fromProxy()):
 		c.leave(s, avoidAfterSilence, nil)
 	case failure.blamesServer():

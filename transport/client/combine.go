@@ -55,11 +55,12 @@ type passenger struct {
 	result  result // valid when done is closed
 }
 
-// result is how a passenger ends. With neither a reply nor a failure, the call has had no effect and is to be sent alone.
+// result is how a passenger ends. With neither a reply nor a failure, the call is to be sent alone.
 type result struct {
 	reply   reply
 	failure *Error
 	slot    *time.Timer // for the call that is sent alone; may be nil
+	inDoubt bool        // a proxy has refused the batch, and may have passed it on before
 }
 
 func (s *server) try(ctx context.Context, k *call) (reply, *Error) {
@@ -75,6 +76,7 @@ func (s *server) try(ctx context.Context, k *call) (reply, *Error) {
 		return reply{}, r.failure
 	case r.reply.status == 0:
 		defer s.release(r.slot)
+		k.inDoubt = k.inDoubt || r.inDoubt
 		return s.sendAlone(ctx, k)
 	case isSuccess(k, r.reply.status):
 		return r.reply, nil

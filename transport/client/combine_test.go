@@ -239,7 +239,7 @@ func TestSlowRequestsGiveUpTheirSlots(t *testing.T) {
 func TestServerWithoutBatches(t *testing.T) {
 	eachHTTPOnly := `{"answers":[{"id":0,"status":400,"body":{"code":"http_only"}},{"id":1,"status":400,"body":{"code":"http_only"}}]}`
 	for name, refuse := range map[string]http.HandlerFunc{
-		"--no-calls":         respond(404, `{"code":"not_found"}`),
+		"--no-calls":         respond(404, `{"code":"not_found","retryable":false,"outcome":"not_applied"}`),
 		"a proxy's rule":     respond(403, "<html>"),
 		"a redirect":         respond(302, ""),
 		"a limit on bodies":  respond(413, "<html>"),

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -14,7 +15,8 @@ import (
 // client's own: "network", "timeout", "bad_answer", or a code like "http_502" if the response did not come from Usher.
 //
 // After a failed write, check Outcome. If it is [ProblemOutcomeUnknown], retry the call with the same [IdempotencyKey]
-// within 24 hours. The outcome is also unknown if the last attempt was refused while an earlier one may still take effect.
+// within 24 hours. The outcome is also unknown after a proxy's response, and if the last attempt was refused while an earlier one may
+// still take effect.
 type Error struct {
 	Problem                      // Status is 0 if there was no response
 	IdempotencyKey string        // of the write; "" if it had none
@@ -54,13 +56,26 @@ func (e *Error) ended(ctx context.Context) *Error {
 	return e
 }
 
-// settles reports whether a refusal also holds for the call's earlier attempts. The server remembers only two kinds under the idempotency
-// key: a declined payment, and the rejection of a prepaid request. After any other, a node that was paused can still apply an earlier attempt.
+// settles reports whether a refusal also holds for the call's earlier attempts. It does if the server remembers it under the idempotency
+// key, as version 19 does only for a declined payment and a prepaid request. After any other, a node that was paused can still apply an
+// earlier attempt.
 func (e *Error) settles(k *call) bool {
 	// These come before the server looks at the key.
 	noAccess := e.Status == http.StatusUnauthorized || e.Status == http.StatusForbidden || e.Status == http.StatusNotFound
-	turnedAway := e.Retryable || noAccess || e.fromProxy()
+	turnedAway := e.Retryable || noAccess
 	return e.Code == "payment_failed" || k.isPrepaid() && !turnedAway
+}
+
+// ignoresEarlierCalls reports whether the call has failed before a server could look for an earlier one with the same idempotency key.
+func (e *Error) ignoresEarlierCalls() bool {
+	statuses := []int{0, http.StatusUnauthorized, http.StatusTooManyRequests, http.StatusServiceUnavailable}
+	return e.Outcome == ProblemOutcomeNotApplied && slices.Contains(statuses, e.Status)
+}
+
+// refusesClientsKey reports whether the server may be in another cluster, which has other keys.
+func (e *Error) refusesClientsKey(k *call) bool {
+	hasOwnCredentials := slices.ContainsFunc(k.headers, func(h header) bool { return h.name == "Authorization" })
+	return e.Status == http.StatusUnauthorized && !hasOwnCredentials
 }
 
 // blamesServer reports whether other calls to the same server would probably fail too.
@@ -90,7 +105,7 @@ func noAnswerError(ctx context.Context, err error, outcome ProblemOutcome) *Erro
 	return &Error{Problem: p, Err: err}
 }
 
-// badAnswerError is for a successful response that is not the expected JSON. It cannot be Usher's, so the outcome is unknown.
+// badAnswerError is for a successful response that cannot be Usher's, so the outcome is unknown.
 func badAnswerError(status int, err error) *Error {
 	p := Problem{Code: "bad_answer", Status: status, Detail: "the response did not come from Usher", Outcome: ProblemOutcomeUnknown}
 	return &Error{Problem: p, Err: err}
@@ -98,16 +113,15 @@ func badAnswerError(status int, err error) *Error {
 
 func errorOf(r reply, server string) *Error {
 	status := r.status
-	p, err := unmarshal[Problem](r.body)
-	if err != nil || p.Code == "" {
+	p := r.problem()
+	if p == nil {
 		busy := status == http.StatusTooManyRequests || isUnreachable(status)
 		p = &Problem{Code: fmt.Sprint(proxyPrefix, status), Detail: http.StatusText(status), Retryable: busy}
 	}
 	p.Status = status
 
-	if p.Outcome == "" && status < 500 {
-		p.Outcome = ProblemOutcomeNotApplied
-	} else if p.Outcome == "" {
+	// Only Usher can tell. A proxy may have passed the request on before its own error, whatever the status.
+	if p.Outcome == "" {
 		p.Outcome = ProblemOutcomeUnknown
 	}
 	if strings.HasPrefix(p.Help, "/") {

@@ -36,3 +36,9 @@ func (c *Client) ForgetChecks() {
 		s.health.mu.Unlock()
 	}
 }
+
+// WithoutGreeting lets the first call meet a test's faults.
+func (c *Client) WithoutGreeting() *Client {
+	c.cluster.greeted.Store(true)
+	return c
+}

@@ -92,7 +92,7 @@ func TestPausedServerIsLeft(t *testing.T) {
 	up := newFront(t)
 	paused.serve(hang)
 	alsoPaused.serve(hang)
-	c := must(client.New(client.Config{Server: paused.URL + "," + alsoPaused.URL + "," + up.URL, Key: adminKey, Attempts: 2, Timeout: 1 << 50}))
+	c := must(client.New(client.Config{Server: paused.URL + "," + alsoPaused.URL + "," + up.URL, Key: adminKey, Attempts: 2, Timeout: 1 << 50})).WithoutGreeting()
 	wait := start(c, claim(t.Context(), c), claim(t.Context(), c))
 	succeed(t, claim(t.Context(), c)())
 	succeed(t, wait()...)
@@ -151,6 +151,16 @@ func TestRefusalAfterAnUnknownAttempt(t *testing.T) {
 	must(usher.Reserve(ctx, wanted))
 	_, _, err := clientOf(breaks, up).Book(ctx, prepaid(hold.HoldID))
 	wantError(t, err, "stale_fencing_token", "not_applied")
+}
+
+// The caller may be retrying a call whose outcome was unknown.
+func TestOwnKeyIsNotSettledByABusyServer(t *testing.T) {
+	f := newFront(t)
+	f.serve(unavailable("overloaded"))
+	c := must(client.New(client.Config{Server: f.URL, Key: adminKey, Attempts: 1}))
+	wantError(t, errOf(c.Reserve(t.Context(), wish())), "overloaded", "not_applied")
+	wantError(t, errOf(c.Reserve(t.Context(), wish(), client.IdempotencyKey("basket-1"))), "overloaded", "unknown")
+	wantError(t, errOf(c.Confirm(t.Context(), "hold_1", client.ConfirmRequest{Reference: "order-1"})), "overloaded", "unknown")
 }
 
 // net/http repeats a request with an Idempotency-Key by itself if a used connection breaks.

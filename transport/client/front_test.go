@@ -109,5 +109,5 @@ func clientOf(fronts ...*front) *client.Client {
 	for _, f := range fronts[1:] {
 		list += ", " + f.URL + "/"
 	}
-	return must(client.New(client.Config{Server: list, Key: adminKey}))
+	return must(client.New(client.Config{Server: list, Key: adminKey})).WithoutGreeting()
 }

@@ -115,7 +115,7 @@ func (s *server) findBetter() *server {
 	}
 }
 
-// passesProbe accepts a refusal, as by a rate limit, because it shows that s is alive.
+// passesProbe accepts a refusal, as by a rate limit, because it shows that s is alive. A server of another cluster responds with 503.
 func (s *server) passesProbe(ctx context.Context) bool {
 	response, err := s.cluster.http.Do(s.newRequest(ctx, http.MethodGet, probeTarget, nil))
 	if err != nil {

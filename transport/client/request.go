@@ -14,6 +14,7 @@ type reply struct {
 	status                int
 	body                  string
 	requestID, retryAfter string         // headers; may be left out after a success
+	cluster               string         // the value of clusterHeader
 	stream                *http.Response // in place of body, for a streamed call that has succeeded
 }
 
@@ -42,6 +43,8 @@ func (s *server) sendAlone(ctx context.Context, k *call) (reply, *Error) {
 		return reply{}, errorOf(r, s.url)
 	case err != nil:
 		return reply{}, x.failure(err)
+	case k.method != http.MethodGet && !r.isUshersSuccess():
+		return reply{}, badAnswerError(r.status, nil)
 	}
 	return r, nil
 }
@@ -60,12 +63,16 @@ func readReply(response *http.Response) (reply, error) {
 	defer recycle(body)
 	_, err := body.ReadFrom(response.Body)
 	h := response.Header
-	return reply{status: response.StatusCode, body: body.String(), requestID: h.Get("X-Request-Id"), retryAfter: h.Get("Retry-After")}, err
+	return reply{
+		status: response.StatusCode, body: body.String(),
+		requestID: h.Get("X-Request-Id"), retryAfter: h.Get("Retry-After"), cluster: h.Get(clusterHeader),
+	}, err
 }
 
-// newRequest returns a request with the client's credentials. target must be escaped.
+// newRequest returns a request with the client's credentials, for its cluster. target must be escaped.
 func (s *server) newRequest(ctx context.Context, method, target string, body []byte) *http.Request {
 	request, _ := http.NewRequestWithContext(ctx, method, s.url+target, bytes.NewReader(body)) // cannot fail: New has checked the URL
+	request.Header.Set(clusterHeader, *s.cluster.wanted.Load())
 	if key := s.cluster.config.Key; key != "" {
 		request.Header.Set("Authorization", "Bearer "+key)
 	}

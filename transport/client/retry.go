@@ -14,10 +14,29 @@ func (c *cluster) send(ctx context.Context, k *call, options []Option) (reply, e
 	if err := k.prepare(options); err != nil {
 		return reply{}, err
 	}
+	var r reply
+	failure := c.greet(ctx)
+	if failure == nil {
+		r, failure = c.retry(ctx, k, c.config.Attempts)
+	}
+	if failure == nil {
+		return r, nil
+	}
+	if k.mayBeRetry() && failure.ignoresEarlierCalls() {
+		failure.Outcome = ProblemOutcomeUnknown
+	}
+	return reply{}, failure.of(k)
+}
+
+func (c *cluster) retry(ctx context.Context, k *call, attempts int) (reply, *Error) {
 	s := c.current.Load()
 	for tries := 1; ; tries++ {
+		asked := c.wanted.Load()
 		r, failure := s.try(ctx, k)
 		if failure == nil {
+			if k.method != http.MethodGet || k.greets { // another read may come from a cache, or ignore the key
+				c.learn(asked, r.cluster)
+			}
 			return r, nil
 		}
 		attempted := failure.Outcome
@@ -25,13 +44,15 @@ func (c *cluster) send(ctx context.Context, k *call, options []Option) (reply, e
 		if ctx.Err() != nil { // the caller has given up, which says nothing about the server
 			return reply{}, failure.ended(ctx)
 		}
-		next := c.after(s, failure)
-		if !mayRetry(k, failure, attempted) || tries >= c.config.Attempts {
+		next := c.after(s, k, failure)
+		isFirstRound := next != s && tries < len(c.servers)
+		keyMayFitElsewhere := isFirstRound && failure.refusesClientsKey(k) && k.maySendAgain(failure)
+		if !mayRetry(k, failure, attempted) && !keyMayFitElsewhere || tries >= attempts {
 			return reply{}, failure
 		}
 
 		// The first round through the servers needs no backoff.
-		if next != s && tries < len(c.servers) {
+		if isFirstRound {
 			s = next
 			continue
 		}
@@ -62,11 +83,15 @@ func (c *call) account(failure *Error) {
 	failure.of(c)
 }
 
+// maySendAgain is false if a write without an idempotency key could be applied twice.
+func (c *call) maySendAgain(failure *Error) bool {
+	return c.repeatable() || failure.Outcome == ProblemOutcomeNotApplied
+}
+
 // mayRetry reports whether another attempt is safe and could help. attempted is the outcome of the last attempt alone.
 func mayRetry(k *call, failure *Error, attempted ProblemOutcome) bool {
-	safe := k.repeatable() || failure.Outcome == ProblemOutcomeNotApplied
 	switch {
-	case !safe: // without an idempotency key, the write could be applied twice
+	case !k.maySendAgain(failure):
 		return false
 	case failure.Code == "payment_failed" || failure.Code == "payment_in_progress": // the buyer decides what happens next
 		return false
