@@ -26,7 +26,7 @@ export class Attempt {
     this.#cancelTimeout = afterOrOnAbort(call.limit, call.signal, () => this.giveUp());
   }
 
-  /** Moves the attempt to a request. An earlier request must have had no effect. @param {Flight} flight */
+  /** Moves the attempt to a request. Unless an earlier request has had no effect, the call must be in doubt. @param {Flight} flight */
   board(flight) {
     this.#flight?.waiting.delete(this);
     this.#flight = flight;

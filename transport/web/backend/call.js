@@ -20,8 +20,10 @@ import { validateHeaderName, validateHeaderValue } from 'node:http';
  * @property {AbortSignal|undefined} signal
  * @property {boolean} repeatable  sending it twice has the effect of sending it once
  * @property {boolean} prepaid     the caller has already taken the money
+ * @property {boolean} mayBeRetry  the caller may have made the same write before, in a call that the client knows nothing of
  * @property {boolean} streamed
  * @property {string|undefined} combined  the operation's name, while the call may be combined with others
+ * @property {boolean} inDoubt     an attempt may have been applied, or may still be
  */
 
 /** A day, in milliseconds. A timer for Infinity would fire at once. */
@@ -62,8 +64,10 @@ export function newCall(method, path, options, { body, keyed = false, fileType, 
     signal,
     repeatable: method === 'GET' || keyed || confirms,
     prepaid,
+    mayBeRetry: confirms || idempotencyKey !== undefined,
     streamed,
     combined: mayBeSlow ? undefined : combined,
+    inDoubt: false,
   };
 }
 

@@ -1,5 +1,6 @@
 import { Attempt } from './attempt.js';
-import { isFromProxy } from './results.js';
+import { Identity } from './identity.js';
+import { isFromProxy, refusesClientsKey } from './results.js';
 import { Server } from './server.js';
 import { pause } from './signals.js';
 
@@ -31,7 +32,8 @@ export class Cluster {
 
   /** @param {string[]} bases @param {import('./server.js').Settings} settings */
   constructor(bases, settings) {
-    this.#servers = bases.map((base) => new Server(base, settings, (server) => this.#checkIfDue(server, CHECK_IF_SLOW)));
+    this.identity = new Identity(bases.length);
+    this.#servers = bases.map((base) => new Server(base, settings, this.identity, (server) => this.#checkIfDue(server, CHECK_IF_SLOW)));
     for (const server of this.#servers) this.#lastCheck.set(server, performance.now());
     this.size = bases.length;
     this.current = this.#servers[0];
@@ -49,14 +51,17 @@ export class Cluster {
    * Leaves a server if it is at fault.
    *
    * @param {Server} server
+   * @param {import('./call.js').Call} call
    * @param {import('./results.js').Failure} failure
    * @returns {Server|undefined} another server for the call's next attempt, if one may do better
    */
-  afterFailure(server, failure) {
+  afterFailure(server, call, failure) {
     if (this.size === 1) return undefined;
-    if (FAULTS.has(failure.code)) {
+    if (failure.code === 'wrong_cluster') this.identity.noteRefusal(server);
+    const isStranger = failure.code === 'wrong_cluster' || refusesClientsKey(call, failure);
+    if (isStranger || FAULTS.has(failure.code)) {
       const silent = !failure.status || isFromProxy(failure);
-      this.#leave(server, silent ? AVOID_AFTER_SILENCE : AVOID_AFTER_ERROR);
+      this.#leave(server, silent || isStranger ? AVOID_AFTER_SILENCE : AVOID_AFTER_ERROR);
       return this.current === server ? undefined : this.current;
     }
     return failure.status === 503 ? this.#others(server).find((other) => this.#avoidedUntil(other) < performance.now()) : undefined;

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { BAD_ANSWER, isSuccess, parse, refusal, resultOf } from './results.js';
+import { BAD_ANSWER, CLUSTER_HEADER, isSuccess, parse, refusal, resultOf } from './results.js';
 
 /**
  * @typedef {import('./attempt.js').Attempt} Attempt
@@ -110,33 +110,38 @@ export class Combiner {
 
   /** @param {Attempt[]} attempts @param {import('./http.js').Reply} reply */
   async #receive(attempts, reply) {
+    const cluster = reply.header(CLUSTER_HEADER);
     if (reply.status === 200 && reply.header('content-type').startsWith(STREAM)) {
-      await readLines(reply, (line) => this.#answer(attempts, parse(line)));
+      await readLines(reply, (line) => this.#answer(attempts, parse(line), cluster));
       return;
     }
-    const { value, failure } = await resultOf(reply);
+    const { value, failure } = await resultOf(reply, 'POST');
     const answers = value?.answers;
-    if (Array.isArray(answers) && answers.length === attempts.length) for (const answer of answers) this.#answer(attempts, answer);
+    if (Array.isArray(answers) && answers.length === attempts.length) for (const answer of answers) this.#answer(attempts, answer, cluster);
     else this.#refused(attempts, failure?.status ? failure : { ...BAD_ANSWER, retryable: true });
   }
 
-  /** Gives an attempt its answer. A malformed answer is ignored, so its attempt fails when the response ends. @param {Attempt[]} attempts @param {any} answer */
-  #answer(attempts, answer) {
+  /**
+   * Gives an attempt its answer. A malformed answer is ignored, so its attempt fails when the response ends.
+   *
+   * @param {Attempt[]} attempts @param {any} answer @param {string} cluster
+   */
+  #answer(attempts, answer, cluster) {
     const attempt = Number.isInteger(answer?.id) ? attempts[answer.id] : undefined;
     if (!attempt || !Number.isInteger(answer.status)) return;
     const { status, headers, body } = answer;
     if (isSuccess(status)) {
-      attempt.end({ value: body });
+      attempt.end({ cluster, value: body });
     } else if (body?.code === 'http_only') {
       this.#sendAloneFor(attempt.call.combined, AFTER_REFUSAL);
       this.#server.sendAlone(attempt);
     } else {
-      attempt.end(refusal(status, body, headers?.['Retry-After'], headers?.['X-Request-Id']));
+      attempt.end({ failure: refusal(status, body, headers?.['Retry-After'], headers?.['X-Request-Id']) });
     }
   }
 
   /**
-   * Handles the failure of a whole batch. If no call ran and the batch itself may be the reason, the same attempts go alone.
+   * Handles the failure of a whole batch. If the batch itself may be the reason, the same attempts go alone.
    *
    * @param {Attempt[]} attempts @param {import('./results.js').Failure} failure
    */
@@ -145,6 +150,7 @@ export class Combiner {
     const unsupported = (status >= 300 && status < 500 && status !== 429) || status === 501;
     if (status !== 429) this.#sendAloneFor(BATCH, unsupported || code === 'bad_answer' ? AFTER_REFUSAL : AFTER_TROUBLE);
     for (const attempt of attempts) {
+      attempt.call.inDoubt ||= outcome !== 'not_applied';
       if (unsupported || (code === 'overloaded' && outcome === 'not_applied')) this.#server.sendAlone(attempt);
       else attempt.end({ failure });
     }

@@ -1,7 +1,8 @@
+import { addAbortListener } from 'node:events';
 import { UsherError } from '@usherhq/usher';
 import { newCall } from './call.js';
 import { Cluster } from './cluster.js';
-import { isFromProxy } from './results.js';
+import { refusesClientsKey } from './results.js';
 import { pause } from './signals.js';
 
 /**
@@ -24,17 +25,27 @@ import { pause } from './signals.js';
 
 /** @typedef {CallOptions & {idempotencyKey?: string}} WriteOptions  `idempotencyKey` makes a retry safe; by default, each call gets a new key */
 
+/** @typedef {import('./results.js').Result & {base?: string}} CallResult  A failure has the outcome of all attempts, and its server's URL */
+
 /** Only the buyer may decide to pay again after these errors. */
 const NOT_RETRIED = new Set(['payment_failed', 'payment_in_progress']);
 
 /** If the server asks for a longer wait than this, in milliseconds, the caller gets the error instead. */
 const LONGEST_WAIT = 30_000;
 
+/** With these statuses, a call has failed before a server could look for an earlier one with the same idempotency key. */
+const BEFORE_THE_KEY = [0, 401, 429, 503];
+
+const GREETING = '/v1/caller';
+
 /** The state that all calls share: the servers, the key, and the retry policy. */
 export class Connection {
   #cluster;
   #attempts;
   #timeout;
+  #greeted;
+  /** @type {Promise<CallResult|undefined>|undefined} */
+  #greeting;
 
   /** @param {BackendOptions} options */
   constructor({ base, key, attempts, timeout = 20_000, fetch, combine = !fetch, ...unknown }) {
@@ -46,6 +57,7 @@ export class Connection {
     this.#cluster = new Cluster(bases, { key: key?.trim(), fetch, combine });
     this.#attempts = attempts ?? 4 + bases.length;
     this.#timeout = timeout;
+    this.#greeted = bases.length === 1;
   }
 
   /**
@@ -73,22 +85,66 @@ export class Connection {
    */
   async call(method, path, options = {}, operation = {}) {
     const call = newCall(method, path, options, operation, this.#timeout);
-    const { signal, attempts = this.#attempts } = options;
+    let result = this.#greeted ? undefined : await this.#greet(call.signal);
+    result ??= await this.#retry(call, options.attempts ?? this.#attempts);
+    if (result.failure) throw errorOf(call, result.failure, result.base ?? '');
+    return result.value;
+  }
+
+  /**
+   * Waits until a client of several servers has learned its cluster's name, so that even the attempts at its first write cannot go to
+   * two clusters. Concurrent calls share one request.
+   *
+   * @param {AbortSignal|undefined} signal
+   * @returns {Promise<CallResult|undefined>} the failure, if no call can be sent now
+   */
+  async #greet(signal) {
+    signal?.throwIfAborted();
+    this.#greeting ??= this.#sendGreeting().finally(() => { this.#greeting = undefined; });
+    const { promise: aborted, reject } = Promise.withResolvers();
+    const listener = signal && addAbortListener(signal, () => reject(signal.reason));
+    return Promise.race([this.#greeting, aborted]).finally(() => listener?.[Symbol.dispose]());
+  }
+
+  /**
+   * Makes a read that fails with another cluster's key. Any other refusal, as by a router, leaves it to the first write to learn the name.
+   *
+   * @returns {Promise<CallResult|undefined>}
+   */
+  async #sendGreeting() {
+    const attempts = this.#attempts + this.#cluster.size - 1; // isolated copies refuse the first round
+    const { failure, base } = await this.#retry(newCall('GET', GREETING, {}, {}, this.#timeout), attempts);
+    this.#greeted = !failure?.retryable;
+    return failure?.retryable ? { failure: { ...failure, outcome: 'not_applied' }, base } : undefined;
+  }
+
+  /**
+   * @param {import('./call.js').Call} call
+   * @param {number} attempts
+   * @returns {Promise<CallResult>}
+   */
+  async #retry(call, attempts) {
+    const { signal } = call;
     const cluster = this.#cluster;
     let server = cluster.current;
-    let inDoubt = false; // an attempt may have been applied, or may still be
     for (let tries = 1; ; tries++) {
       signal?.throwIfAborted();
-      const { value, failure } = await cluster.attempt(server, call);
-      if (!failure) return value;
+      const asked = cluster.identity.wanted;
+      const result = await cluster.attempt(server, call);
+      const { failure } = result;
+      if (!failure) {
+        const isAuthenticated = call.method !== 'GET' || (!this.#greeted && call.target === GREETING); // other reads may ignore the key
+        if (isAuthenticated) cluster.identity.learn(asked, result.cluster);
+        return result;
+      }
       signal?.throwIfAborted();
 
-      const other = cluster.afterFailure(server, failure);
+      const other = cluster.afterFailure(server, call, failure);
       const atOnce = other !== undefined && tries < cluster.size;
       const wait = atOnce ? 0 : failure.retryAfter ?? 0;
-      const outcome = outcomeOf(call, failure, inDoubt);
-      inDoubt = outcome === 'unknown' || outcome === 'applied';
-      if (!(tries < attempts && wait <= LONGEST_WAIT && mayRetry(call, failure, inDoubt))) throw errorOf(call, failure, outcome, server.base);
+      const outcome = outcomeOf(call, failure);
+      call.inDoubt = outcome === 'unknown' || outcome === 'applied';
+      if (!(tries < attempts && wait <= LONGEST_WAIT && mayRetry(call, failure, atOnce))) return { failure: { ...failure, outcome }, base: server.base };
 
       // The batch may have caused these, by its size or through another call.
       if (failure.status === 500 || failure.code === 'overloaded') call.combined = undefined;
@@ -110,18 +166,18 @@ function basesOf(base) {
 
 /**
  * Returns the outcome of all attempts so far. A rejection does not settle an earlier attempt, which a paused node can still apply,
- * unless the server remembers the rejection under the idempotency key.
+ * unless the server remembers the rejection under the idempotency key. Version 19 does that only for a declined payment and a
+ * prepaid request.
  *
  * @param {import('./call.js').Call} call
  * @param {import('./results.js').Failure} failure  of the last attempt
- * @param {boolean} inDoubt  before the last attempt
  * @returns {UsherError['outcome']}
  */
-function outcomeOf(call, failure, inDoubt) {
+function outcomeOf(call, failure) {
   if (call.method === 'GET') return null;
-  const turnedAway = failure.retryable || isFromProxy(failure) || [401, 403, 404].includes(failure.status ?? 0);
-  const remembered = failure.code === 'payment_failed' || (call.prepaid && !turnedAway);
-  return inDoubt && failure.outcome !== 'applied' && !remembered ? 'unknown' : failure.outcome ?? null;
+  const turnedAway = failure.retryable || [401, 403, 404].includes(failure.status ?? 0);
+  const settles = 'remembered' in failure || failure.code === 'payment_failed' || (call.prepaid && !turnedAway);
+  return call.inDoubt && failure.outcome === 'not_applied' && !settles ? 'unknown' : failure.outcome ?? null;
 }
 
 /**
@@ -129,22 +185,25 @@ function outcomeOf(call, failure, inDoubt) {
  *
  * @param {import('./call.js').Call} call
  * @param {import('./results.js').Failure} failure  of the last attempt
- * @param {boolean} inDoubt  after the last attempt
+ * @param {boolean} elsewhere  whether it would go to a server that the call has not tried
  */
-function mayRetry(call, failure, inDoubt) {
+function mayRetry(call, failure, elsewhere) {
   const safe = call.repeatable || failure.outcome === 'not_applied';
-  const mayResolveDoubt = inDoubt && failure.status !== 401 && (failure.outcome === 'unknown' || isFromProxy(failure));
-  return safe && (failure.retryable || mayResolveDoubt) && !NOT_RETRIED.has(failure.code);
+  const mayResolveDoubt = call.inDoubt && failure.status !== 401 && failure.outcome === 'unknown';
+  const keyMayFit = elsewhere && refusesClientsKey(call, failure);
+  return safe && (failure.retryable || mayResolveDoubt || keyMayFit) && !NOT_RETRIED.has(failure.code);
 }
 
 /**
  * @param {import('./call.js').Call} call
  * @param {import('./results.js').Failure} failure
- * @param {UsherError['outcome']} outcome
  * @param {string} base  of the server that failed; it has a mounted server's path
  */
-function errorOf(call, failure, outcome, base) {
+function errorOf(call, failure, base) {
   const help = failure.help?.startsWith('/') ? base + failure.help.replace(/^.*(?=\/docs\/)/, '') : failure.help;
+  let { outcome } = failure;
+  if (call.method === 'GET') outcome = null;
+  else if (call.mayBeRetry && outcome === 'not_applied' && BEFORE_THE_KEY.includes(failure.status ?? 0)) outcome = 'unknown';
   return new UsherError({ ...failure, outcome, help, idempotencyKey: call.headers['idempotency-key'] });
 }
 

@@ -33,6 +33,14 @@ const POOL = { keepAlive: true, timeout: 50_000, maxFreeSockets: 1024 };
 const AGENTS = { http: new http.Agent(POOL), https: new https.Agent(POOL) };
 
 /**
+ * Returns the global agent if the application sends its requests through a proxy, with NODE_USE_ENV_PROXY or an agent of its own.
+ *
+ * @param {http.Agent & {options?: {proxyEnv?: object}}} global
+ * @param {http.Agent} own
+ */
+const agentOf = (global, own) => (global.options?.proxyEnv || global.constructor !== own.constructor ? global : own);
+
+/**
  * Returns a transport over `node:http`, which needs a fraction of the CPU time of `fetch`.
  *
  * @param {string} base
@@ -42,11 +50,12 @@ export function nodeTransport(base) {
   const url = new URL(base);
   const { hostname, port, auth } = urlToHttpOptions(url);
   const prefix = url.pathname.replace(/\/$/, '');
-  const [protocol, agent] = url.protocol === 'https:' ? [https, AGENTS.https] : [http, AGENTS.http];
+  const [protocol, ownAgent] = url.protocol === 'https:' ? [https, AGENTS.https] : [http, AGENTS.http];
   return ({ method, target, headers: given, body }) => {
     /** @type {http.OutgoingHttpHeaders} */
     const headers = { 'user-agent': 'node', 'accept-encoding': 'gzip', ...given };
     if (body !== undefined) headers['content-length'] = Buffer.byteLength(body);
+    const agent = agentOf(protocol.globalAgent, ownAgent);
     const request = protocol.request({ hostname, port, auth, agent, method, path: prefix + target, headers });
     /** @type {Exchange} */
     const exchange = {

@@ -1,7 +1,7 @@
 import { clearTimeout, setTimeout } from 'node:timers';
 import { Combiner } from './combiner.js';
 import { fetchTransport, nodeTransport, textOf } from './http.js';
-import { isSuccess, noAnswer, resultOf } from './results.js';
+import { CLUSTER_HEADER, isSuccess, noAnswer, resultOf } from './results.js';
 import { pause } from './signals.js';
 
 /**
@@ -13,7 +13,7 @@ import { pause } from './signals.js';
 /** A request without a response for this many milliseconds is slow, and is reported again at this interval. */
 const SLOW = 1000;
 
-/** A node answers this only if it reaches a leader that has a quorum. A caller who may not list events still learns that the node runs. */
+/** A node answers this only if it is in the client's cluster, and reaches a leader that has a quorum. A caller who may not list events still learns that the node runs. */
 const PROBE = '/v1/events?limit=1&consistency=linearizable';
 
 /** Milliseconds between a failed probe and the next. */
@@ -25,17 +25,19 @@ export class Server {
   #transport;
   #downloads;
   #combiner;
+  #identity;
   #onSlow;
   /** @type {Set<import('./attempt.js').Flight>} */
   #flights = new Set();
 
-  /** @param {string} base @param {Settings} settings @param {(server: Server) => void} onSlow */
-  constructor(base, { key, fetch, combine }, onSlow) {
+  /** @param {string} base @param {Settings} settings @param {import('./identity.js').Identity} identity @param {(server: Server) => void} onSlow */
+  constructor(base, { key, fetch, combine }, identity, onSlow) {
     this.base = base;
     this.#headers = { accept: 'application/json', ...(key && { authorization: `Bearer ${key}` }) };
     this.#downloads = fetchTransport(base, fetch ?? ((...args) => globalThis.fetch(...args)));
     this.#transport = fetch ? this.#downloads : nodeTransport(base);
     this.#combiner = combine ? new Combiner(this) : undefined;
+    this.#identity = identity;
     this.#onSlow = onSlow;
   }
 
@@ -50,7 +52,7 @@ export class Server {
     const { method, target, headers, body, type, streamed } = attempt.call;
     const request = { method, target, headers: body === undefined ? headers : { 'content-type': type, ...headers }, body };
     await this.fly([attempt], request, async (reply) => {
-      attempt.end(streamed && isSuccess(reply.status) ? { value: reply.response } : await resultOf(reply));
+      attempt.end(streamed && isSuccess(reply.status) ? { value: reply.response } : await resultOf(reply, method));
     });
   }
 
@@ -86,7 +88,7 @@ export class Server {
   /** @param {Request} request @param {import('./http.js').Transport} transport @returns {import('./http.js').Exchange} */
   #begin(request, transport) {
     try {
-      return transport({ ...request, headers: { ...this.#headers, ...request.headers } });
+      return transport({ ...request, headers: { ...this.#headers, [CLUSTER_HEADER]: this.#identity.wanted, ...request.headers } });
     } catch (error) {
       return { reply: Promise.reject(error), reached: false, abort() {} };
     }

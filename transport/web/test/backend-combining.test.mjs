@@ -202,7 +202,7 @@ test('any other failure of a batch is a failed attempt of each call', async (t) 
     [{ status: 200, body: '<html>' }, 'bad_answer', 'unknown'],
     [{ status: 200, body: { answers: [] } }, 'bad_answer', 'unknown'],
     [problem(503, 'overloaded', { outcome: 'unknown' }), 'overloaded', 'unknown'],
-    [problem(429, 'rate_limited'), 'rate_limited', 'not_applied'],
+    [problem(429, 'rate_limited'), 'rate_limited', 'unknown'], // since the keys are the caller's
   ];
   for (const [failure, code, outcome] of cases) {
     const server = await mock(t, { batch: ({ response }) => respond(response, failure) });

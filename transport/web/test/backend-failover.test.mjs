@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { setGlobalProxyFromEnv } from 'node:http';
 import { describe, test } from 'node:test';
 import { Backend } from '../backend/index.js';
 import { burst, clock, down, granted, mock, never, problem, slowLookups, wish } from './backend.mjs';
@@ -114,6 +115,7 @@ test('an unknown outcome stays unknown, unless the server remembers the later re
     [claim, problem(401, 'unauthorized'), 'unknown'],
     [claim, problem(503, 'starting'), 'unknown'],
     [book('stripe'), problem(410, 'hold_expired'), 'unknown'],
+    [book('stripe'), problem(410, 'hold_expired', { remembered: true }), 'not_applied'],
     [book('stripe'), problem(402, 'payment_failed'), 'not_applied'],
     [book('external'), problem(410, 'hold_expired'), 'not_applied'],
     [book('external'), problem(403, 'forbidden'), 'unknown'],
@@ -133,6 +135,29 @@ test('an unknown outcome stays unknown, unless the server remembers the later re
   assert.equal(refusing.calls.length, 1);
   const applying = await mock(t, always(problem(503, 'no_quorum', { outcome: 'applied' })));
   await assert.rejects(claim(clientOf([applying, refusing])), { outcome: 'unknown' });
+});
+
+test('a call that may be a retry is not settled by a busy server', async (t) => {
+  const usher = clientOf([await mock(t, always(problem(503, 'overloaded')))], { attempts: 1 });
+  await assert.rejects(usher.reserve(wish('ada')), { outcome: 'not_applied' });
+  await assert.rejects(usher.reserve(wish('ada'), { idempotencyKey: 'basket-1' }), { outcome: 'unknown' });
+  await assert.rejects(usher.confirm('hold_1', { reference: 'order-1' }), { outcome: 'unknown' });
+});
+
+test('the first write already names the cluster, and a later name replaces it', async (t) => {
+  const named = (name, answer) => ({ ...answer, headers: { 'Usher-Cluster': name } });
+  const server = await mock(t, { greeting: () => named('0.a', { status: 200, body: {} }), answer: (call) => named('1.b.a', granted(call)) });
+  const usher = clientOf([await down(t), server]);
+  await usher.reserve(wish('ada'));
+  await usher.reserve(wish('bob'));
+  assert.deepEqual(server.requests.map((request) => request.headers['usher-cluster']), ['0.a', '1.b.a']);
+});
+
+test('calls go through the proxy that the environment names', async (t) => {
+  const [server, proxy] = [await mock(t), await mock(t)];
+  t.after(setGlobalProxyFromEnv({ HTTP_PROXY: proxy.base }));
+  await clientOf([server]).reserve(wish('ada'));
+  assert.deepEqual([proxy.requests.map((request) => request.url), server.requests], [[`${server.base}/v1/reservations`], []]);
 });
 
 test('a server that is cut off, and still answers reads, is left', async (t) => {

@@ -27,7 +27,7 @@ export const burst = (usher, n, options = (_) => ({})) => Array.from({ length: n
 
 /** @param {import('node:http').ServerResponse} response @param {Answer} answer */
 export function respond(response, { status, headers, body }) {
-  response.writeHead(status, { 'Content-Type': 'application/json', ...headers }).end(typeof body === 'string' ? body : JSON.stringify(body));
+  response.writeHead(status, { 'Content-Type': 'application/json', ...(typeof body !== 'string' && { 'Usher-Cluster': 'unnamed' }), ...headers }).end(typeof body === 'string' ? body : JSON.stringify(body));
 }
 
 /**
@@ -41,7 +41,7 @@ export function respond(response, { status, headers, body }) {
  */
 export async function mock(t, behavior = {}) {
   const self = {
-    /** All but the probes. @type {Received[]} */
+    /** All but the probes and greetings. @type {Received[]} */
     requests: [],
     /** @type {Call[]} */
     calls: [],
@@ -50,6 +50,7 @@ export async function mock(t, behavior = {}) {
     base: '',
     answer: granted,
     probe: () => ({ status: 200, body: { items: [] } }),
+    greeting: () => ({ status: 200, body: {} }),
     async batch(request) {
       respond(request.response, { status: 200, body: { answers: await Promise.all(self.answers(request)) } });
     },
@@ -71,6 +72,7 @@ export async function mock(t, behavior = {}) {
       self.probes++;
       return respond(response, await self.probe());
     }
+    if (url === '/v1/caller') return respond(response, await self.greeting());
     self.requests.push(request);
     if (url.endsWith('/v1/batch')) return self.batch(request);
     return respond(response, await serve({ call: `${method} ${url}`, key: headers['idempotency-key'], headers, body }, request));
