@@ -181,7 +181,7 @@ test('a buyer reads no message of the API, also for a code that the page does no
   const night = await venue.night(HALL, QUEUED);
   await hal.page.goto(`${venue.server.base}/?event=${night.id}`);
   const refuse = async (path, key) => {
-    await hal.page.route(path, (route) => route.fulfill({ status: 409, contentType: 'application/problem+json', json: { code: 'brand_new', title: 'RAW', detail: 'RAW', status: 409 } }), { times: 1 });
+    await hal.page.route(path, (route) => route.fulfill({ status: 409, contentType: 'application/problem+json', json: { code: 'brand_new', title: 'RAW', detail: 'RAW', status: 409, outcome: 'not_applied' } }), { times: 1 });
     await hal.press(key);
     await hal.sees(hal.page.locator('.notice.warn'), /Nothing has changed/);
     assert.doesNotMatch(await hal.page.locator('.side .frame').allTextContents().then(String), /RAW|brand_new/);

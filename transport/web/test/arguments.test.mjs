@@ -6,7 +6,7 @@ import { Socket } from './encode.mjs';
 
 const BASE = 'http://127.0.0.1:1';
 let calls = 0;
-const usher = new Usher({ base: BASE, fetch: async () => { calls++; return new Response('{}'); } });
+const usher = new Usher({ base: BASE, fetch: async () => { calls++; return Response.json({ event_id: 'e' }); } });
 
 /** Wrong arguments for each method, with the error that must name them: missing ones, and strings where objects belong. */
 const WRONG = {
@@ -133,7 +133,7 @@ test('a holder of any language fits into the header', async () => {
   for (const [holder, text] of [['ada', 'ada'], ['Ann Lee', 'Ann Lee'], ['=1+1', '=1+1'], ['Åsa', "UTF-8''%C3%85sa"], ['李雷', "UTF-8''%E6%9D%8E%E9%9B%B7"], [' x', "UTF-8''%20x"], ["O'Brien (é)", "UTF-8''O%27Brien%20%28%C3%A9%29"], ["utf-8''x", "UTF-8''utf-8%27%27x"], ['a\ud800', "UTF-8''a%EF%BF%BD"]]) {
     assert.equal(holderText(holder), text);
     const sent = [];
-    const fetch = async (_, init) => { sent.push(init.headers['Usher-Holder'] ?? init.headers['usher-holder']); return new Response('{}'); };
+    const fetch = async (_, init) => { sent.push(init.headers['Usher-Holder'] ?? init.headers['usher-holder']); return Response.json({ event_id: 'e' }); };
     await new Usher({ base: BASE, fetch, holderId: holder }).booking('book_1');
     await new Usher({ base: BASE, fetch, headers: () => ({ 'usher-holder': text }) }).booking('book_1'); // callers may encode the name themselves
     assert.deepEqual(sent, [text, text]);

@@ -4,7 +4,7 @@ import { OnSale, json } from './onsale.mjs';
 
 test('the event is read without credentials, and past caches only just after a write', async (t) => {
   const sale = new OnSale(t);
-  Object.assign(sale.routes, { e: () => json({}), reservations: () => json({ code: 'price_changed' }, 409) });
+  Object.assign(sale.routes, { e: () => json({}), reservations: () => json({ code: 'price_changed', outcome: 'not_applied' }, 409) });
   const usher = sale.client({ token: 'secret', holderId: 'me' });
   await usher.joinQueue('e', {});
   await usher.event('e');

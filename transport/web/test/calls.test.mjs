@@ -85,6 +85,14 @@ test('a call that was cut off is repeated over HTTP with its key', async () => {
   assert.deepEqual(JSON.parse(fetched[0].body), ORDER);
 });
 
+test('a call that was cut off stays unknown if HTTP turns it away', async () => {
+  const { usher, socket } = connected({ attempts: 1, fetch: async () => Response.json({ code: 'rate_limited', retryable: true, outcome: 'not_applied' }, { status: 429 }) });
+  const call = usher.reserve(ORDER);
+  await sent(socket);
+  socket.fail();
+  await assert.rejects(call, { code: 'rate_limited', outcome: 'unknown' });
+});
+
 test('a call that is not answered in time is repeated over HTTP with its key', async () => {
   const { usher, socket, fetched } = connected();
   assert.equal((await usher.reserve(ORDER)).over, 'http');

@@ -138,7 +138,7 @@ test('with full storage, a confirmation lasts as long as the page', async () => 
 
 test('a token function can get its token from its own client', async () => {
   const sent = [];
-  const fetch = async (url, { headers }) => (sent.push([url, headers.Authorization]), Response.json({ token: 'abc' }));
+  const fetch = async (url, { headers }) => (sent.push([url, headers.Authorization]), Response.json({ token: 'abc', holder_id: 'guest' }));
   const usher = new Usher({ fetch, token: async () => (await usher.guest({ event_id: 'v:1' })).token });
   await usher.caller();
   assert.deepEqual(sent, [['/v1/guests', undefined], ['/v1/caller', 'Bearer abc']]);

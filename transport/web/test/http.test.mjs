@@ -15,7 +15,7 @@ function scripted(...answers) {
   };
   return { calls, usher: new Usher({ base: 'http://x/', fetch, backoff: { base: 1, cap: 2 }, timeout: 50 }) };
 }
-const json = (status, body, headers = {}) => new Response(body === null ? null : JSON.stringify(body), { status, headers });
+const json = (status, body, headers = {}) => new Response(body === null ? null : JSON.stringify(body), { status, headers: { 'Usher-Cluster': 'unnamed', ...headers } });
 const problem = (status, body, headers) => json(status, { retryable: false, ...body }, headers);
 
 const ORDER = { event_id: 'v:2030-01-01', seat_ids: ['a'], holder_id: 'h' };
@@ -37,8 +37,16 @@ test('a write whose answer was lost stays unknown when later tries are turned aw
   assert.equal(await outcome(new TypeError('reset'), busy), 'unknown');
   assert.equal(await outcome(new TypeError('reset'), problem(401, { code: 'unauthenticated', outcome: 'not_applied' })), 'unknown');
   assert.equal(await outcome(new TypeError('reset'), problem(403, { code: 'check_required', outcome: 'not_applied' })), 'unknown');
-  assert.equal(await outcome(new TypeError('reset'), problem(409, { code: 'seats_unavailable', outcome: 'not_applied' })), 'not_applied'); // the answer to this key
+  assert.equal(await outcome(new TypeError('reset'), problem(409, { code: 'seats_unavailable', outcome: 'not_applied' })), 'unknown');
+  assert.equal(await outcome(new TypeError('reset'), problem(409, { code: 'seats_unavailable', outcome: 'not_applied', remembered: true })), 'not_applied');
   assert.equal(await outcome(busy, busy), 'not_applied');
+});
+
+test('a write stays unknown when the user tries again, and is turned away', async () => {
+  const busy = () => problem(429, { code: 'rate_limited', retryable: true, outcome: 'not_applied' });
+  const { usher } = scripted(new TypeError('reset'), busy, json(201, {}), busy);
+  const press = () => usher.reserve(ORDER, { attempts: 1, idempotencyKey: 'press' }).then(() => 'applied', (error) => error.outcome);
+  assert.deepEqual([await press(), await press(), await press(), await press()], ['unknown', 'unknown', 'applied', 'not_applied']);
 });
 
 test('the option reads names where shared answers are read', async () => {
@@ -130,7 +138,7 @@ test('JSON from a cache is never taken for a packed map', async () => {
 });
 
 test('a payment that takes long is not an error', async () => {
-  const { usher } = scripted(new Response(null, { status: 202, headers: { Location: '/v1/reservations/h' } }));
+  const { usher } = scripted(new Response(null, { status: 202, headers: { 'Usher-Cluster': 'unnamed', Location: '/v1/reservations/h' } }));
   assert.deepEqual(await usher.book({ hold_id: 'h', payment: { method: 'sandbox' } }), { status: 'paying', hold_id: 'h' });
 });
 

@@ -8,7 +8,7 @@ const token = (sub) => `head.${Buffer.from(JSON.stringify({ sub })).toString('ba
 const ORDER = { hold_id: 'hold_1', payment: { method: 'sandbox' } };
 
 /** Returns a visit's client, which has had its first token. `page.token` is the page's setting. */
-async function visit(first, respond = () => new Response('{}')) {
+async function visit(first, respond = () => Response.json({ event_id: 'e' })) {
   const page = { token: first, others: 0, sent: [] };
   const identity = new Identity({ source: () => page.token, onOther: () => page.others++ });
   const visitor = new Visitor();

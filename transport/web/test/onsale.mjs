@@ -4,7 +4,7 @@ import { Socket, random } from './encode.mjs';
 /** The server's clock is this far ahead of the device's, in milliseconds. */
 const SKEW = 7_200_000;
 
-export const json = (body, status = 200, headers = {}) => new Response(JSON.stringify(body), { status, headers });
+export const json = (body, status = 200, headers = {}) => new Response(JSON.stringify(body), { status, headers: { 'Usher-Cluster': 'unnamed', ...headers } });
 export const overloaded = (seconds) => json({ code: 'overloaded', retryable: true }, 503, { 'Retry-After': String(seconds) });
 
 /** A server with a line of 100,000 people, in simulated time. Tests change its fields, and replace its `routes`. */

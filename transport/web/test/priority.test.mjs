@@ -39,7 +39,7 @@ test('a hidden tab has a low priority', (t) => {
 });
 
 test('a claim that is rejected over HTTP brings the map up to date', async (t) => {
-  const fetch = async () => new Response(JSON.stringify({ code: 'seats_unavailable' }), { status: 409 });
+  const fetch = async () => new Response(JSON.stringify({ code: 'seats_unavailable', outcome: 'not_applied' }), { status: 409 });
   const { usher, socket, levels } = watching(t, { fetch, headers: () => ({}) });
   socket.open();
   await assert.rejects(usher.reserve({ event_id: 'e', seat_ids: ['a'], holder_id: 'h' }));

@@ -87,6 +87,15 @@ test('a ticket that is no longer known is forgotten', async () => {
   assert.equal(broken.calls.length, 0);
 });
 
+test('a ticket is kept after a 404 of a proxy', async () => {
+  const store = new Store([['usher.queue.e', '{"ticket":"tick_1","first":9}']]);
+  const answers = [fails({ code: 'http_404', status: 404 })];
+  const { queue } = newBuyer({ queue: () => answers.shift()?.() ?? place() }, { store });
+  await queue.restore();
+  assert.equal(store.size, 1);
+  await queue.ask('tick_1');
+});
+
 test('a place that cannot be asked for now is kept, and asked for again', async () => {
   const store = new Store([['usher.queue.e', '{"ticket":"tick_1","first":9}']]);
   let down = true;

@@ -85,7 +85,7 @@ test('a change that comes too late shows the turn, and its hold is accepted only
   const sale = new OnSale(t);
   const queue = await sale.join();
   Object.assign(sale, { front: 60_000, own: { hold_id: 'hold_1' } });
-  Object.assign(sale.routes, { request: () => json({ code: 'not_waiting' }, 409), accept: () => json({ hold_id: 'hold_1' }) });
+  Object.assign(sale.routes, { request: () => json({ code: 'not_waiting', outcome: 'not_applied' }, 409), accept: () => json({ hold_id: 'hold_1' }) });
   await queue.setRequest({ quantity: 1 });
   assert.deepEqual([queue.error.code, queue.place.hold_id], ['not_waiting', 'hold_1']);
   await sale.pass(60);

@@ -7,7 +7,7 @@ test('a call that names nights changes only those', async () => {
   const sent = [];
   const fetch = async (url, { method, body = '' }) => {
     sent.push(`${method} ${url.split('book_1')[1]} ${body}`);
-    return Response.json({});
+    return Response.json({ event_id: 'e' });
   };
   const usher = new Usher({ base: 'http://127.0.0.1:1', fetch });
   await usher.cancel('book_1', { eventIds: ['e'] });

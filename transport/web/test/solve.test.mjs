@@ -14,7 +14,7 @@ test('a service is asked once, and what the server gives for its answer is sent 
     fetch: async (_, { headers }) => {
       sent.push(headers['Usher-Check']);
       if (!headers['Usher-Check']) return refusal({ kind: 'verifier', verifier: 'turnstile', site_key: 'site' });
-      return new Response('{}', { status: 201, headers: headers['Usher-Check'] === 'human' ? { 'Usher-Check': 'pass.1' } : {} });
+      return Response.json({ event_id: 'e' }, { status: 201, headers: headers['Usher-Check'] === 'human' ? { 'Usher-Check': 'pass.1' } : {} });
     },
   });
   await usher.reserve(wish);
@@ -29,7 +29,7 @@ test('a page that cannot show the service gets the refusal', async () => {
 });
 
 test('every call that can be challenged sends the solution', async () => {
-  const fetch = async (_, { headers }) => (headers['Usher-Check'] ? new Response('{}') : refusal({ kind: 'verifier' }));
+  const fetch = async (_, { headers }) => (headers['Usher-Check'] ? Response.json({ event_id: 'e' }) : refusal({ kind: 'verifier' }));
   const usher = new Usher({ base: 'http://x', check: async () => 'human', fetch });
   await usher.joinWaitlist('e', { quantity: 1 });
   await usher.joinQueue('e', { holder_id: 'ann' });

@@ -3,7 +3,7 @@ import test from 'node:test';
 import { Usher } from '../static/usher.js';
 import { Socket, until } from './encode.mjs';
 
-const json = (status, body) => new Response(JSON.stringify(body), { status });
+const json = (status, body) => new Response(JSON.stringify(body), { status, headers: { 'Usher-Cluster': 'unnamed' } });
 const refused = (detail = 'its time was up') => json(401, { code: 'unauthenticated', status: 401, outcome: 'not_applied', retryable: false, detail });
 
 /** Returns a token that lasts this many milliseconds. The client reads only its end. @param {string} name @param {number} ms */

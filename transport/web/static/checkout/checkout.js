@@ -1,4 +1,4 @@
-import { UsherError } from '../client/errors.js';
+import { UsherError, isUnknown } from '../client/errors.js';
 import { currentHold } from '../client/kept.js';
 import { Bookings } from './bookings.js';
 import { Changing } from './changing.js';
@@ -384,7 +384,7 @@ export class Checkout {
       }
       this.#applyHold(hold);
     } catch (error) {
-      if (error.status === 404 && this.held.hold?.hold_id === id) this.ended(this.words.text('error.hold_expired'));
+      if (isUnknown(error) && this.held.hold?.hold_id === id) this.ended(this.words.text('error.hold_expired'));
     }
   }
 

@@ -1,4 +1,4 @@
-import { UsherError } from '../client/errors.js';
+import { UsherError, isUnknown } from '../client/errors.js';
 import { currentHold } from '../client/kept.js';
 import { OPEN, stageOf } from '../client/stage.js';
 import { later } from '../elements/dom.js';
@@ -114,7 +114,7 @@ export class Recovery {
   /** @param {string} id */
   #fetchHold(id) {
     return currentHold(this.checkout.usher, id).catch((error) => {
-      if (error.status === 404) return null;
+      if (isUnknown(error)) return null;
       throw error;
     });
   }

@@ -14,7 +14,7 @@ export class Calls {
     this.send = send;
     this.newId = newId;
     this.test = test;
-    /** @type {Map<number, {answer: (response: Response|null) => void}>} */
+    /** @type {Map<number, {answer: (response: Response|null) => void, interrupted?: () => void}>} */
     this.waiting = new Map();
     this.open = false;
     /** Whether the server supports calls; null until it has responded to one. @type {boolean|null} */
@@ -30,6 +30,7 @@ export class Calls {
   /** Abandons the calls in flight, because the connection has closed. */
   closed() {
     this.open = false;
+    for (const call of this.waiting.values()) call.interrupted?.();
     this.#giveUp();
   }
 
@@ -42,7 +43,8 @@ export class Calls {
   /**
    * @param {string} method
    * @param {string} target  path and query
-   * @param {{headers: Record<string, string>, json?: unknown}} request
+   * @param {{headers: Record<string, string>, json?: unknown, interrupted?: () => void}} request  `interrupted` is called if the server may
+   *   have got the call, but its response is lost
    * @param {AbortSignal} signal
    * @returns {Promise<Response|null>}
    */
@@ -65,7 +67,7 @@ export class Calls {
         signal.removeEventListener('abort', abort);
         resolve(response);
       };
-      this.waiting.set(id, { answer });
+      this.waiting.set(id, { answer, interrupted: request.interrupted });
       this.send(frame);
     });
   }

@@ -85,9 +85,12 @@ export class UsherError extends ApiError {
 // The bundler shortens the class's name, and Node prints it with each error.
 Object.defineProperty(UsherError, 'name', { value: 'UsherError' });
 
+/** Reports whether Usher does not know what a call names. A proxy responds with 404 too, while it has no route. @param {UsherError} error */
+export const isUnknown = (error) => error.status === 404 && error.code.startsWith('unknown_');
+
 /**
- * Builds an error from a response. A proxy may have responded with HTML or without a body, so every field of the body is optional.
- * Missing fields are derived from the status, conservatively: a write's 5xx is `unknown`.
+ * Builds an error from a response. A proxy's may have any body, but only Usher's says what has become of a write. Whatever its status, the
+ * proxy may have passed the request on before.
  *
  * @param {Response} response
  * @param {boolean} isWrite
@@ -100,20 +103,18 @@ export async function errorFrom(response, isWrite, idempotencyKey, base = '') {
   let body = {};
   try {
     const parsed = await response.json();
-    if (parsed && typeof parsed === 'object') body = parsed;
+    if (typeof parsed?.code === 'string') body = parsed;
   } catch {
     // Not JSON, so only the status is used.
   }
   const { status } = response;
   const busy = status === 429 || status === 502 || status === 503 || status === 504;
-  // Without `outcome` in the body: a status below 500 is a rejection. A 5xx may come from a proxy after the write was executed.
-  const guess = status < 500 ? 'not_applied' : 'unknown';
   return new UsherError({
     ...body,
-    code: typeof body.code === 'string' ? body.code : `http_${status}`,
+    code: body.code ?? `http_${status}`,
     status,
     retryable: typeof body.retryable === 'boolean' ? body.retryable : busy,
-    outcome: isWrite ? body.outcome ?? guess : null,
+    outcome: isWrite ? body.outcome ?? 'unknown' : null,
     title: body.title || response.statusText,
     help: body.help && absolute(helpAt(base, body.help)),
     retryAfter: retryAfter(response.headers.get('Retry-After')),

@@ -1,5 +1,6 @@
 import { jitter, newKey, sleep } from './backoff.js';
 import { UsherError, errorFrom } from './errors.js';
+import { Doubt, isUshersSuccess } from './outcomes.js';
 import { Checks } from './solve.js';
 
 /**
@@ -27,9 +28,6 @@ import { Checks } from './solve.js';
  * unreachable.
  */
 const MAX_CHECKS = 3;
-
-/** Rejections that happen before the server checks the idempotency key, and that a retry cannot fix. */
-const REJECTED_UP_FRONT = new Set(['unauthenticated', 'check_required']);
 
 /** How long to wait for the API-only listener before falling back to the main one, in milliseconds. */
 const READS_TIMEOUT = 5000;
@@ -96,21 +94,24 @@ export class Http {
     const proves = !call.shared && !call.anonymous && !call.tokenless; // whether the call carries the token
     let renewed = false;
     let checks = 0;
-    let lost = false; // whether an attempt may have been executed
+    const doubt = isWrite ? new Doubt(path, key) : undefined;
     for (let attempt = 0; ; attempt++) {
       const token = proves ? await this.#addToken(request) : '';
       Object.assign(request.headers, this.checks.headers(method, path));
       // After an error the call is retried over HTTP, where it may reach another server.
       const calls = attempt > 0 || call.overHttp || call.anonymous ? undefined : this.o.calls?.();
       const elsewhere = call.shared && !calls ? this.#readsFor(request) : ''; // the API-only listener's origin, if it is used
-      const error = await this.#attempt((elsewhere || this.o.base) + this.#bypassCachesAfterWrite(target, call), target, request, calls, isWrite, key, call.signal, elsewhere ? READS_TIMEOUT : this.o.timeout);
+      const error = await this.#attempt((elsewhere || this.o.base) + this.#bypassCachesAfterWrite(target, call), target, request, calls, doubt, key, call.signal, elsewhere ? READS_TIMEOUT : this.o.timeout);
       if (isWrite && !call.tokenless && error.status > 0 && error.status < 500 && !/\/(queue|channel|packages)(\/|$)/.test(path)) this.#wroteAt = Date.now();
       if (isWrite && !calls && !call.tokenless) this.o.afterHttpWrite?.();
-      if (error instanceof Response) return error;
-      const mayRepeat = call.again?.(error) ?? true;
-      // An attempt that is rejected up front says nothing about an earlier one.
-      if (lost && ((error.retryable && mayRepeat) || REJECTED_UP_FRONT.has(error.code))) error.outcome = 'unknown';
-      lost ||= error.outcome === 'unknown';
+      if (error instanceof Response) {
+        doubt?.end();
+        return error;
+      }
+      // A retry reveals the outcome of an attempt that has none: with the same key, the server returns the original response.
+      const mayHelp = error.retryable || error.outcome === 'unknown';
+      doubt?.account(error);
+      if (doubt && !doubt.maySendAgain) throw error;
       if (error.code === 'unauthenticated' && proves) {
         if (renewed || !(await this.o.token?.renew(token, error))) throw error;
         renewed = true;
@@ -125,8 +126,7 @@ export class Http {
         attempt--;
         continue;
       }
-      // A write whose outcome is unknown is retried too: with the same key the server returns the original response.
-      const again = (error.retryable || (error.outcome === 'unknown' && !REJECTED_UP_FRONT.has(error.code))) && mayRepeat;
+      const again = mayHelp && (call.again?.(error) ?? true);
       if (!again || attempt + 1 >= attempts) throw error;
       await sleep(Math.max(error.retryAfter, jitter(attempt, this.o.backoff)), call.signal);
     }
@@ -173,25 +173,30 @@ export class Http {
    * @param {string} target   path and query, for a call over the websocket
    * @param {Sent} request
    * @param {import('./calls.js').Calls|undefined} calls
-   * @param {boolean} isWrite
+   * @param {Doubt|undefined} doubt  of a write
    * @param {string} key
    * @param {AbortSignal|undefined} signal
    * @param {number} timeout  milliseconds
    * @returns {Promise<Response|UsherError>}
    */
-  async #attempt(url, target, { json = undefined, ...request }, calls, isWrite, key, signal, timeout) {
+  async #attempt(url, target, { json = undefined, ...request }, calls, doubt, key, signal, timeout) {
+    const isWrite = doubt !== undefined;
     signal?.throwIfAborted();
     const late = new AbortController();
     const timer = setTimeout(() => late.abort(), timeout);
     const pass = () => late.abort();
     signal?.addEventListener('abort', pass, { once: true });
     try {
-      const live = await calls?.make(request.method, target, { headers: request.headers, json }, late.signal);
+      const interrupted = () => {
+        if (doubt) doubt.lost = true;
+      };
+      const live = await calls?.make(request.method, target, { headers: request.headers, json, interrupted }, late.signal);
       const response = live ?? (await this.o.fetch(url, { ...request, signal: late.signal }));
       this.reads = response.headers?.get('Usher-Reads') ?? this.reads;
       this.checks.take(response);
-      if (response.ok || response.status === 304) return response;
-      return await errorFrom(response, isWrite, key, this.o.base);
+      if (!response.ok && response.status !== 304) return await errorFrom(response, isWrite, key, this.o.base);
+      if (!isWrite || live || (await isUshersSuccess(response))) return response;
+      return new UsherError({ code: 'bad_answer', status: response.status, outcome: 'unknown', detail: 'the response did not come from Usher', idempotencyKey: key });
     } catch (/** @type {any} */ cause) {
       signal?.throwIfAborted();
       if (cause?.cause?.code === 'ERR_INVALID_URL') throw noAddress(url, cause);

@@ -1,5 +1,5 @@
 import { pollDelay } from './backoff.js';
-import { UsherError } from './errors.js';
+import { UsherError, isUnknown } from './errors.js';
 import { browserStorage } from './kept.js';
 import { isEstimate } from './progress.js';
 
@@ -220,7 +220,7 @@ export class Queue {
     } catch (error) {
       if (!(error instanceof UsherError)) throw error;
       if (!this.#isOurs(ticket)) return;
-      if (error.status === 404) this.#forget();
+      if (isUnknown(error)) this.#forget();
       else this.#failed(error, ticket);
     }
     this.onChange();

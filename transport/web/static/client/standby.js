@@ -1,5 +1,6 @@
 import { pollDelay } from './backoff.js';
 import { chunkOf } from './draw.js';
+import { isUnknown } from './errors.js';
 import { CROWD, estimate, outlookOf, stockOf } from './progress.js';
 
 /** @typedef {import('./queue.js').Place} Place */
@@ -265,7 +266,7 @@ export class Standby {
       this.#report(place);
     } catch (/** @type {any} */ error) {
       this.#notBefore.place = this.#now + (error.retryable ? error.retryAfter : this.#pollEvery);
-      if (error.status === 404 && !this.#closed) topic.refused({ code: error.code, message: error.message });
+      if (isUnknown(error) && !this.#closed) topic.refused({ code: error.code, message: error.message });
     }
   }
 

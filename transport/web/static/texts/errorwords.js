@@ -47,7 +47,7 @@ function textOfCode(words, error) {
   if (code === 'bad_request' && error.field === 'quantity') return words.text('error.bad_request.quantity'); // a party that no row could seat
   if (code === 'bad_answer' && error.outcome === 'applied') return words.text('error.bad_answer.applied');
   if (code === 'idempotency_full') return words.text('error.overloaded');
-  if (code === 'halted') return words.text('error.internal');
+  if (code === 'halted' || code === 'wrong_cluster') return words.text('error.internal');
   if (PAGE_FAULTS.has(code)) return words.text('failure.page');
   return words.has(`error.${code}`) ? words.text(`error.${code}`) : null;
 }
