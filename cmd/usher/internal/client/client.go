@@ -44,6 +44,7 @@ type API struct {
 	Base *url.URL
 
 	list      *serverList // nil for one server
+	identity  *identity   // nil for one server
 	makesKeys bool        // a write gets a random idempotency key if there are several servers
 
 	client  *http.Client
@@ -72,7 +73,16 @@ func At(flag, addr, example string) (*API, error) {
 	u.Path = strings.TrimSuffix(u.Path, "/")
 	u.RawQuery = ""
 	u.Fragment = ""
-	return &API{Base: u, client: &http.Client{Timeout: apiTimeout}, hint: wrongServer, header: http.Header{}}, nil
+	return &API{Base: u, client: &http.Client{Timeout: apiTimeout, CheckRedirect: keepMethod}, hint: wrongServer, header: http.Header{}}, nil
+}
+
+// keepMethod follows no redirect that turns a write into a read, whose success would be taken for the write's.
+func keepMethod(next *http.Request, via []*http.Request) error {
+	const maxRedirects = 10
+	if next.Method != via[0].Method || len(via) >= maxRedirects {
+		return http.ErrUseLastResponse
+	}
+	return nil
 }
 
 func isHTTPAddress(u *url.URL) bool {
@@ -112,6 +122,9 @@ func (a *API) Do(ctx context.Context, r Request, response any) (json.RawMessage,
 
 // Call returns the response's status and JSON, or a [*Problem] if the server sent one. It retries while the servers are starting.
 func (a *API) Call(ctx context.Context, r Request) (status int, raw json.RawMessage, err error) {
+	if a.list != nil && r.Method != http.MethodGet {
+		a.greet(ctx)
+	}
 	send := func(ctx context.Context, one *API) error {
 		req, err := one.request(ctx, r)
 		if err == nil {
@@ -125,6 +138,12 @@ func (a *API) Call(ctx context.Context, r Request) (status int, raw json.RawMess
 			return status, raw, err
 		}
 	}
+}
+
+// greet learns the cluster's name, so that even the attempts at the first write cannot go to two clusters. If it fails, the request
+// will too, or else learn the name itself.
+func (a *API) greet(ctx context.Context) {
+	a.identity.greeting.Do(func() { _, _, _ = a.Call(ctx, Get(greetingPath)) })
 }
 
 // retryFor returns how long a request is retried after err. A negative duration means never.
@@ -164,6 +183,7 @@ func (a *API) request(ctx context.Context, r Request) (req *http.Request, err er
 		return nil, err
 	}
 	maps.Copy(req.Header, a.header)
+	a.identity.addTo(req.Header)
 	if isJSON {
 		req.Header.Set("Content-Type", "application/json")
 	} else if r.ContentType != "" {
@@ -196,14 +216,16 @@ func (a *API) roundTrip(req *http.Request) (int, json.RawMessage, error) {
 	}
 	kind, _, _ := mime.ParseMediaType(res.Header.Get("Content-Type"))
 
+	isSuccess := res.StatusCode == http.StatusNoContent || res.StatusCode/100 == 2 && kind == "application/json"
 	switch {
 	case kind == "application/problem+json":
 		return res.StatusCode, raw, a.explained(problemFrom(res, raw))
-	case res.StatusCode == http.StatusNoContent:
-		return res.StatusCode, nil, nil
-	case res.StatusCode/100 != 2 || kind != "application/json":
+	case !isSuccess || req.Method != http.MethodGet && !isUshersSuccess(res, raw):
 		return 0, nil, a.notUshers(res, kind)
+	case res.StatusCode == http.StatusNoContent:
+		raw = nil
 	}
+	a.identity.learn(req, res)
 	return res.StatusCode, raw, nil
 }
 

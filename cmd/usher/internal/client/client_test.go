@@ -29,6 +29,7 @@ func TestServerThatStarts(t *testing.T) {
 			return
 		}
 		w.Header().Set("Content-Type", "application/json")
+		w.Header().Set(clusterHeader, unnamed)
 		fmt.Fprint(w, `{}`)
 	}))
 	defer server.Close()
@@ -58,6 +59,7 @@ func TestServerThatDoesNotListenYet(t *testing.T) {
 		}
 		server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			w.Header().Set("Content-Type", "application/json")
+			w.Header().Set(clusterHeader, unnamed)
 			_, _ = io.Copy(w, r.Body)
 		})}
 		t.Cleanup(func() { server.Close() })

@@ -47,6 +47,7 @@ func AtAny(flag, addrs, example string) (a *API, err error) {
 	}
 	if len(urls) > 1 {
 		a.list = &serverList{urls: urls}
+		a.identity = &identity{wanted: liveCluster, isolated: make([]bool, len(urls))}
 	}
 	return a, nil
 }
@@ -67,13 +68,15 @@ func (a *API) onlyAt(index int) *API {
 	return &one
 }
 
-// failOver makes a request with send at a server that passes the probe. After a network error or a 503 it goes on to the next, twice around
+// failOver makes a request with send at a server that passes the probe. After a network error, a 503 or a 401 it goes on to the next, twice around
 // the list at most, unless that could apply a write twice. The context that send gets stays valid for a response's body.
 func (a *API) failOver(ctx context.Context, method string, send func(context.Context, *API) error) (err error) {
-	if a.list == nil {
-		return send(ctx, a)
-	}
 	isRead := method == http.MethodGet
+	if a.list == nil {
+		traced, sent := countSends(ctx)
+		err = send(traced, a)
+		return withDoubt(err, !isRead && mayHaveApplied(sent(), err), a.header.Get("Idempotency-Key"))
+	}
 	if !isRead && a.makesKeys {
 		a = a.Keyed(rand.Text())
 	}
@@ -90,9 +93,8 @@ func (a *API) failOver(ctx context.Context, method string, send func(context.Con
 		list.current.Store(int64(index))
 		var sent int
 		sent, err = a.attempt(ctx, index, repeatable, send)
-		if !isRead && (sent > 1 || sent == 1 && mayHaveApplied(err)) {
-			inDoubt = true
-		}
+		inDoubt = inDoubt || !isRead && mayHaveApplied(sent, err)
+		a.identity.noteRefusal(index, err)
 		if !isServersFault(err) {
 			list.lastOK.Store(time.Now().UnixNano())
 			break
@@ -103,17 +105,21 @@ func (a *API) failOver(ctx context.Context, method string, send func(context.Con
 		}
 		index = (index + 1) % len(list.urls)
 	}
-	if err != nil && inDoubt {
-		return doubt{err, key}
-	}
-	return err
+	return withDoubt(err, inDoubt, key)
 }
 
-// attempt calls send for one server, and returns how often that server may have got the request: net/http itself repeats one with a key
-// if its connection breaks. attempt gives a repeatable request up if the server stops responding.
-func (a *API) attempt(ctx context.Context, index int, repeatable bool, send func(context.Context, *API) error) (sent int, err error) {
+// countSends returns a context for a request, and a function that returns how often a server may have got it: net/http itself repeats
+// one with a key if its connection breaks.
+func countSends(ctx context.Context) (_ context.Context, sent func() int) {
 	var connections atomic.Int64
-	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connections.Add(1) }})
+	traced := httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connections.Add(1) }})
+	return traced, func() int { return int(connections.Load()) }
+}
+
+// attempt calls send for one server, and returns how often that server may have got the request. It gives a repeatable request up if the
+// server stops responding.
+func (a *API) attempt(ctx context.Context, index int, repeatable bool, send func(context.Context, *API) error) (sent int, err error) {
+	ctx, sends := countSends(ctx)
 	sending, abandon := context.WithCancelCause(ctx)
 	watching, stopWatching := context.WithCancel(context.Background()) // without the trace, which the probes would trigger
 	defer stopWatching()
@@ -125,7 +131,7 @@ func (a *API) attempt(ctx context.Context, index int, repeatable bool, send func
 		}
 	}()
 	err = send(sending, a.onlyAt(index))
-	return int(connections.Load()), err
+	return sends(), err
 }
 
 // firstHealthy returns the server that passes the probe first, or start if none does. Beginning with start, each server is probed
@@ -179,20 +185,28 @@ type unreachable struct{ error }
 
 func (u unreachable) Unwrap() error { return u.error }
 
-// isServersFault reports whether another server may have another result.
+// isServersFault reports whether another server may have another result. One that refuses the key may be in another cluster.
 func isServersFault(err error) bool {
 	if p, ok := errors.AsType[*Problem](err); ok {
-		return p.Status == http.StatusServiceUnavailable
+		return p.Status == http.StatusServiceUnavailable || p.Status == http.StatusUnauthorized
 	}
 	return errors.As(err, new(unreachable))
 }
 
-// mayHaveApplied reports whether a write that was sent may have taken effect despite err.
-func mayHaveApplied(err error) bool {
-	if p, ok := errors.AsType[*Problem](err); ok {
-		return p.Outcome == "unknown" || p.Outcome == "applied"
+// mayHaveApplied reports whether a write that was sent so often may have taken effect despite err. Only Usher can deny that, since a proxy
+// may have passed the request on before its own error.
+func mayHaveApplied(sent int, err error) bool {
+	p, ok := errors.AsType[*Problem](err)
+	isDenied := ok && p.Outcome == "not_applied"
+	return sent > 1 || sent == 1 && !isDenied
+}
+
+// withDoubt marks the error of a write that is in doubt.
+func withDoubt(err error, inDoubt bool, key string) error {
+	if err == nil || !inDoubt {
+		return err
 	}
-	return errors.As(err, new(unreachable))
+	return doubt{err, key}
 }
 
 // doubt is the error of a write that may have been done. That holds after a refusal too, if an earlier attempt has had no response, because
@@ -206,6 +220,9 @@ func (d doubt) Unwrap() error { return d.error }
 
 func (d doubt) Error() string {
 	text := d.error.Error()
+	if p, ok := errors.AsType[*Problem](d.error); ok && p.Outcome == "applied" {
+		return text + "; it has been done all the same"
+	}
 	if !strings.Contains(text, mayBeDone) {
 		text += "; " + mayBeDone
 	}

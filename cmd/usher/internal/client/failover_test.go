@@ -15,7 +15,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
-// node passes the probe unless it is paused, and records the idempotency key of each other request.
+// node passes the probe and the greeting unless it is paused, and records the idempotency key of each other request.
 type node struct {
 	url    string
 	paused atomic.Bool
@@ -27,7 +27,7 @@ func newNode(t *testing.T, serve func(*node, http.ResponseWriter)) *node {
 	n := &node{}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body) // or the context would not end with the connection
-		if r.URL.RequestURI() != probePath && !n.paused.Load() {
+		if r.URL.RequestURI() != probePath && r.URL.Path != greetingPath && !n.paused.Load() {
 			n.mu.Lock()
 			n.keys = append(n.keys, r.Header.Get("Idempotency-Key"))
 			n.mu.Unlock()
@@ -49,6 +49,7 @@ func (n *node) seen() []string {
 }
 
 func succeeds(_ *node, w http.ResponseWriter) {
+	w.Header().Set(clusterHeader, unnamed)
 	w.Header().Set("Content-Type", "application/json")
 	fmt.Fprint(w, "{}")
 }
@@ -130,7 +131,7 @@ func TestAppliedWriteIsNotRepeatedWithoutAKey(t *testing.T) {
 	applying := newNode(t, fails(503, "no_quorum", "applied"))
 	up := newNode(t, succeeds)
 	_, err := Send(t.Context(), changeAt(applying.url, up.url), Post("/v1/keys", nil), nil)
-	if err == nil || !strings.Contains(err.Error(), mayBeDone) || len(up.seen()) > 0 {
+	if err == nil || !strings.Contains(err.Error(), "has been done") || len(up.seen()) > 0 {
 		t.Errorf("%v, and the second node got %q", err, up.seen())
 	}
 }
