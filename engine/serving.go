@@ -126,6 +126,11 @@ func (s servingNode) Meet(others ...serving.Lineage) serving.Lineage {
 	if !s.e.isOpen() {
 		return serving.Lineage{}
 	}
+	if s.e.replicas.Alone() { // it has no cluster ID, and would lose its only other name with its first event
+		ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+		defer cancel()
+		_, _ = s.e.node().BackupID(ctx) // this fails only if the node cannot sell either
+	}
 	for _, n := range s.e.nodes() {
 		for _, other := range others {
 			n.YieldTo(other)

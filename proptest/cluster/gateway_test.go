@@ -211,7 +211,7 @@ func TestGatewaysAfterRestore(t *testing.T) {
 
 	n.Stop(t)
 	n.Dir += "-restored"
-	c.mustRun("restore", "--file", backup, "--data", n.Dir)
+	c.mustRun("restore", "--replace", "--file", backup, "--data", n.Dir)
 	n.Start(t)
 	c.holdAt(c.outer, 30)
 	watchers = append(watchers, c.outer.Watch(t, process.Events[0], lost))

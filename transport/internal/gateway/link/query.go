@@ -45,6 +45,8 @@ type Policy struct {
 
 	Lineage  *serving.Lineage `json:",omitempty"` // identifies the cluster and those that it replaces; nil from a gateway that has not reached a node yet
 	Replaced bool             `json:",omitempty"` // the node knows that its cluster was replaced
+	Isolated bool             `json:",omitempty"` // the cluster is an isolated copy
+	Name     string           `json:",omitempty"` // the node's ClusterName; empty from version 19
 }
 
 type remoteError struct {

@@ -46,8 +46,8 @@ func (u *Upstream) RoundTrip(ctx context.Context, from netip.Addr, c *link.Call,
 }
 
 func (s *session) roundTrip(ctx context.Context, c *link.Call, body io.Reader, length int64) (*http.Response, error) {
-	var connected atomic.Bool
-	hooks := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}
+	var connections atomic.Int32
+	hooks := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connections.Add(1) }}
 	ctx, cancel := context.WithCancel(httptrace.WithClientTrace(ctx, hooks))
 
 	// The request has no timeout, and ends if the link breaks: only the link's heartbeats tell a frozen node from a slow download.
@@ -60,6 +60,9 @@ func (s *session) roundTrip(ctx context.Context, c *link.Call, body io.Reader, l
 		return nil, err
 	}
 	r.Header = s.u.headerOf(c)
+	if name := s.u.Policy().Name; name != "" && r.Header.Get(link.ClusterHeader) == "" { // the URL may lead elsewhere than the link does
+		r.Header.Set(link.ClusterHeader, name)
+	}
 	if length != 0 {
 		r.Body = io.NopCloser(body)
 		r.ContentLength = length
@@ -68,14 +71,30 @@ func (s *session) roundTrip(ctx context.Context, c *link.Call, body io.Reader, l
 	res, err := s.u.http.RoundTrip(r)
 	if err != nil {
 		end()
-		if connected.Load() {
+		if connections.Load() > 0 {
 			return nil, errBroken
 		}
 		return nil, errNotSent
 	}
 	res.Body = endingBody{res.Body, end}
+
+	// The gateway must not pass a proxy's response off as Usher's. And net/http itself repeats a request with an idempotency key, whose
+	// refusal then says nothing about the first attempt.
+	isRepeatedInVain := connections.Load() > 1 && res.StatusCode >= http.StatusBadRequest
+	if !c.IsRead() && (!isUshers(res, s.firstPolicy.Name != "") || isRepeatedInVain) {
+		_ = res.Body.Close()
+		return nil, errBroken
+	}
 	dropOwnHeaders(res.Header)
 	return res, nil
+}
+
+// isUshers reports whether the response to a write comes from an upstream. One of version 19 does not send link.ClusterHeader.
+func isUshers(res *http.Response, namesCluster bool) bool {
+	if res.Header.Get(link.ClusterHeader) != "" {
+		return true
+	}
+	return !namesCluster && res.Header.Get(observe.IDHeader) != "" && res.Header.Get("X-Content-Type-Options") == "nosniff"
 }
 
 func (u *Upstream) headerOf(c *link.Call) http.Header {
@@ -95,7 +114,7 @@ func (u *Upstream) headerOf(c *link.Call) http.Header {
 // dropOwnHeaders removes the response headers that each server sets for itself.
 func dropOwnHeaders(h http.Header) {
 	for _, name := range [...]string{"Connection", "Keep-Alive", "Date", "Server", "Strict-Transport-Security", "X-Content-Type-Options", "Usher-Reads",
-		"Access-Control-Allow-Origin", "Access-Control-Expose-Headers", observe.IDHeader} {
+		"Access-Control-Allow-Origin", "Access-Control-Expose-Headers", observe.IDHeader, link.ClusterHeader} {
 		delete(h, name)
 	}
 	h["Vary"] = slices.DeleteFunc(h["Vary"], func(v string) bool { return strings.EqualFold(v, "Origin") })

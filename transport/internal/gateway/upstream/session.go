@@ -59,6 +59,9 @@ func (u *Upstream) dial(ctx context.Context, base string) (*session, error) {
 		s.catchUp(ctx)
 	}
 	s.firstPolicy, err = s.policy(ctx)
+	if err == nil {
+		err = u.mayUse(&s.firstPolicy)
+	}
 	if err != nil {
 		s.conn.Close()
 		return nil, err

@@ -20,7 +20,13 @@ import (
 
 const surveyEvery = 5 * time.Second
 
-var errReplaced = errors.New("its cluster was replaced by one that was restored from a backup")
+var (
+	errReplaced     = errors.New("its cluster was replaced by one that was restored from a backup")
+	errNoCluster    = errors.New("it is a gateway that has not reached a node yet")
+	errCopy         = errors.New("it is in a copy of a cluster: remove it from the upstreams, or list only the copy's nodes")
+	errOtherCluster = errors.New("it is not in the cluster that this gateway has served so far, nor in a restore that replaces it: " +
+		"remove it from the upstreams. If it is the right one, restart the gateway")
+)
 
 // startSurveys returns when each upstream has responded or failed once, or after headStart.
 func (u *Upstream) startSurveys() {
@@ -71,8 +77,9 @@ func (u *Upstream) survey(base string) error {
 
 type clusters struct {
 	mu       sync.Mutex
-	restored []serving.Lineage          // replaced, never changed
-	at       map[string]serving.Lineage // by URL, from its last policy
+	restored []serving.Lineage       // replaced, never changed
+	at       map[string]*link.Policy // the last of each URL that has a lineage
+	own      *serving.Lineage        // of the cluster that the gateway serves; nil until it has reached one with a name
 }
 
 func (u *Upstream) restored() []serving.Lineage {
@@ -105,10 +112,10 @@ func (u *Upstream) accepts(base string, p *link.Policy) bool {
 		u.log.Info("an upstream is in a restored cluster: the clusters that it replaces are not used any more", "upstream", base)
 	}
 
-	if previous, known := c.at[base]; !known || previous.Differs(lineage) {
+	if previous := c.at[base]; previous == nil || previous.Lineage.Differs(lineage) {
 		u.warnOfCopy(base, lineage)
 	}
-	c.at[base] = lineage
+	c.at[base] = &link.Policy{Lineage: &lineage, Isolated: p.Isolated}
 	return true
 }
 
@@ -119,25 +126,52 @@ func (u *Upstream) warnOfCopy(base string, lineage serving.Lineage) {
 		if other == base {
 			continue
 		}
-		if lineage.IsCopyOf(at[other]) || at[other].IsCopyOf(lineage) {
-			u.log.Error("of two upstreams, one is a copy of the other: remove the wrong one, or seats can be sold twice", "upstream", base, "other", other)
+		if lineage.IsCopyOf(*at[other].Lineage) || at[other].Lineage.IsCopyOf(lineage) {
+			u.log.Error("of two upstreams, one is a copy of the other: remove the wrong one", "upstream", base, "other", other)
 			return
 		}
 	}
 }
 
-// isOtherCluster reports whether s leads neither to the last link's cluster nor to its replacement. For the first link, it
-// reports whether s leads to a copy of another upstream's cluster.
-func (u *Upstream) isOtherCluster(s *session) bool {
-	previous := u.Policy().Lineage
-	lineage := s.firstPolicy.Lineage
-	if lineage == nil {
-		return false
+// mayUse returns an error unless an upstream's policy is that of the gateway's cluster, or of its replacement. The first cluster must
+// not be a copy of another upstream's, nor an isolated copy, unless all upstreams are in one.
+func (u *Upstream) mayUse(p *link.Policy) error {
+	c := &u.clusters
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.own != nil {
+		return c.checkSame(p.Lineage)
 	}
-	if previous != nil {
-		return lineage.Differs(*previous) && !lineage.Replaces(*previous)
+	isOriginal := func(other *link.Policy) bool { return p.Lineage != nil && p.Lineage.IsCopyOf(*other.Lineage) }
+	mayBeLive := func(url string) bool {
+		other := c.at[strings.TrimRight(url, "/")]
+		return other == nil || !other.Isolated
 	}
-	u.clusters.mu.Lock()
-	defer u.clusters.mu.Unlock()
-	return slices.ContainsFunc(slices.Collect(maps.Values(u.clusters.at)), lineage.IsCopyOf)
+	if slices.ContainsFunc(slices.Collect(maps.Values(c.at)), isOriginal) || p.Isolated && slices.ContainsFunc(u.config.URLs, mayBeLive) {
+		return errCopy
+	}
+	return nil
+}
+
+// checkSame requires clusters.mu.
+func (c *clusters) checkSame(l *serving.Lineage) error {
+	switch {
+	case l == nil:
+		return errNoCluster
+	case len(l.Names) > 0 && !l.Differs(*c.own), l.Replaces(*c.own):
+		return nil
+	}
+	return errOtherCluster
+}
+
+// adopt makes p the current policy, and its cluster the gateway's.
+func (u *Upstream) adopt(p *link.Policy) {
+	c := &u.clusters
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	isNamed := p.Lineage != nil && len(p.Lineage.Names) > 0
+	if isNamed && (c.own == nil || p.Lineage.At >= c.own.At) { // a node that has just joined does not know of the restore yet
+		c.own = p.Lineage
+	}
+	u.policy.Store(p)
 }

@@ -26,7 +26,7 @@ func TestWhichClustersAreUsed(t *testing.T) {
 		{"the old cluster", link.Policy{Lineage: live}, false, false},
 		{"a gateway without a link", link.Policy{Path: []string{"g"}}, true, false},
 	} {
-		if accepted, stranger := u.accepts(step.name, &step.policy), u.isOtherCluster(&session{firstPolicy: step.policy}); accepted != step.accepted || stranger != step.stranger {
+		if accepted, stranger := u.accepts(step.name, &step.policy), u.mayUse(&step.policy) != nil; accepted != step.accepted || stranger != step.stranger {
 			t.Errorf("%s is accepted: %v; a stranger: %v", step.name, accepted, stranger)
 		}
 	}

@@ -31,7 +31,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -129,7 +128,7 @@ func New(c Config, log *slog.Logger, r prometheus.Registerer) (*Upstream, error)
 	u.ctx, u.cancel = context.WithCancel(context.Background())
 	u.state.Store(&state{lost: time.Now(), why: errors.New("connecting"), replaced: make(chan struct{})})
 	u.policy.Store(&link.Policy{})
-	u.clusters.at = map[string]serving.Lineage{}
+	u.clusters.at = map[string]*link.Policy{}
 	return u, u.register(r)
 }
 
@@ -197,11 +196,8 @@ func (u *Upstream) run() {
 // use makes s the current link. It returns nil when the link ends, or a better link if the upstream has been unready for too long.
 func (u *Upstream) use(s *session) (next *session) {
 	u.log.Info("connected to an upstream", "upstream", s.base)
-	if u.isOtherCluster(s) {
-		u.log.Error("this upstream is in another cluster than other upstreams, and does not replace theirs: if both run, seats can be sold twice", "upstream", s.base)
-	}
 	u.metrics.connects.Inc()
-	u.policy.Store(&s.firstPolicy)
+	u.adopt(&s.firstPolicy)
 	u.reached.Store(true)
 	u.setState(state{session: s})
 	defer s.retire()
@@ -249,20 +245,25 @@ func (u *Upstream) RefreshPolicy(ctx context.Context) error {
 		return errNoUpstream
 	}
 	p, err := s.policy(ctx)
-	if err == nil {
-		u.policy.Store(&p)
+	if err != nil {
+		return err
 	}
-	return err
+	if isGateway := len(p.Path) > 0; isGateway { // unlike a node, it may have come to lead to another cluster
+		if err := u.mayUse(&p); err != nil {
+			return s.drop(err)
+		}
+	}
+	u.adopt(&p)
+	return nil
 }
 
-// connect returns a link to the first upstream that responds, or as a last resort to one in another cluster. The random order
-// spreads gateways over the nodes. replacing, if not nil, is a working link, which only a ready upstream of the same cluster can
-// replace.
+// connect returns a link to the first upstream of the gateway's cluster that responds. The random order spreads gateways over
+// the nodes. replacing, if not nil, is a working link, which only a ready upstream can replace.
 func (u *Upstream) connect(replacing *session) (*session, error) {
 	ctx, cancel := context.WithCancel(u.ctx)
 	defer cancel()
 
-	var found candidates
+	var winner atomic.Pointer[session]
 	var dialling sync.WaitGroup
 	errs := make([]error, len(u.config.URLs))
 	for _, i := range mathrand.Perm(len(errs)) {
@@ -279,8 +280,11 @@ func (u *Upstream) connect(replacing *session) (*session, error) {
 				errs[i] = fmt.Errorf("%s: %w", base, err)
 				return
 			}
-			if won := u.consider(s, replacing, &found); won {
+			isEligible := replacing == nil || s.firstPolicy.NotReady == ""
+			if isEligible && winner.CompareAndSwap(nil, s) {
 				cancel()
+			} else {
+				s.retire()
 			}
 		})
 		select {
@@ -290,51 +294,10 @@ func (u *Upstream) connect(replacing *session) (*session, error) {
 	}
 	dialling.Wait()
 
-	if s := found.best(); s != nil {
+	if s := winner.Load(); s != nil {
 		return s, nil
 	}
 	return nil, errors.Join(append(errs, ctx.Err())...)
-}
-
-func (u *Upstream) consider(s, replacing *session, found *candidates) (won bool) {
-	inOtherCluster := u.isOtherCluster(s)
-	canReplace := s.firstPolicy.NotReady == "" && !inOtherCluster
-	if replacing != nil && !canReplace {
-		s.retire()
-		return false
-	}
-	return found.offer(s, inOtherCluster)
-}
-
-// candidates holds the best of the links that connect has opened. It retires all others.
-type candidates struct {
-	winner     atomic.Pointer[session] // the first link to the same cluster as before
-	lastResort atomic.Pointer[session] // the first link to another cluster
-}
-
-func (c *candidates) offer(s *session, inOtherCluster bool) (won bool) {
-	slot := &c.winner
-	if inOtherCluster {
-		slot = &c.lastResort
-	}
-	if !slot.CompareAndSwap(nil, s) {
-		s.retire()
-		return false
-	}
-	return !inOtherCluster
-}
-
-// best returns the winner, or else the last resort. It is called once, after all offers.
-func (c *candidates) best() *session {
-	winner := c.winner.Load()
-	lastResort := c.lastResort.Load()
-	if winner == nil {
-		return lastResort
-	}
-	if lastResort != nil {
-		lastResort.retire()
-	}
-	return winner
 }
 
 // current returns the link, and waits for one during a failover.
