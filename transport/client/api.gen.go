@@ -8632,7 +8632,7 @@ type DoorListParams struct {
 	// Limit The page ends with the booking that reaches this many tickets.
 	Limit int64 `form:"limit" json:"limit,omitzero"`
 
-	// Name Returns one page with the bookings whose buyer or attendee has each of these words in their name. A multi-event booking is not found if its first event is in another group. Not with `after`.
+	// Name Returns one page with the bookings whose buyer or attendee has each of these words in their name. Not with `after`.
 	Name string `form:"name" json:"name,omitzero"`
 
 	// Consistency The consistency level of the read.

@@ -241,7 +241,17 @@ func (u *usher) send(ctx context.Context, method, path string, body, result any)
 	if err != nil || result == nil {
 		return err
 	}
+	isAboutTicket := method == http.MethodPost || strings.HasPrefix(path, "/v1/queue/")
+	if isAboutTicket && !hasTicket(received) {
+		return fmt.Errorf("a response with the status %d did not come from Usher", response.StatusCode)
+	}
 	return json.Unmarshal(received, result)
+}
+
+// hasTicket tells a place or an admission from a proxy's own success, which would otherwise let a visitor in.
+func hasTicket(body []byte) bool {
+	var p position
+	return json.Unmarshal(body, &p) == nil && p.Ticket != ""
 }
 
 func (u *usher) logFailure(err error) {

@@ -1,0 +1,1 @@
+export { $outcomes_isUshersSuccess as isUshersSuccess, $outcomes_Doubt as Doubt } from '../usher.js';
