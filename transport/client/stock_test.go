@@ -11,7 +11,7 @@ func TestStockIsDeliveredOnceAndRefusesWhatIsShort(t *testing.T) {
 	ctx := t.Context()
 	retrying, _ := unlucky(lost)
 	levels := must(retrying.AdjustStock(ctx, "shop", client.Adjustment{Counts: client.Counts{"air.42": 1, "socks": 50}}))
-	if levels.Items["socks"].OnHand != 50 {
+	if *levels.Items["socks"].OnHand != 50 {
 		t.Errorf("after a retry, the levels are %+v", levels)
 	}
 
