@@ -4,7 +4,7 @@ import "github.com/usherhq/usher/shard/fields"
 
 // Config holds the settings that a room is opened with.
 type Config struct {
-	MaxActive    uint32 // the most admissions at once, unused or in session, without those above a network's share; at least 1
+	MaxActive    uint32 // the most admissions at once, unused or in session; at least 1
 	NewPerMinute uint32 // the most admissions in any 60 s; at least 1
 	FirstUse     int64  // the time after an admission within which its session must begin, in ms
 	Session      int64  // the length of a session, in ms

@@ -48,8 +48,7 @@ func (r *Room) NetworkShare(now int64) network.Share {
 	return r.share(r.shareRules(now))
 }
 
-// ShareTurnsVersion is the cluster version from which admissions above a network's share do not count against MaxActive, and a
-// guarantee promises a guest only places that the network may hold.
+// ShareTurnsVersion is the cluster version from which a guarantee promises a guest only places that the network may hold.
 const ShareTurnsVersion = 19
 
 // MaxDeferred is how many deferred tickets the anonymous guests of one network may have. Its confirmed guests may have as many again.
@@ -106,7 +105,7 @@ func (r *Room) promoteIfLifted(now int64, limit int) {
 }
 
 // spareAdmissions returns how many deferred tickets the room could admit beyond their networks' shares. It admits them only until
-// it is half full, or half of the free places are promised.
+// it is half full, or half of the free places are promised. The other half is the reserve for buyers who come later.
 func (r *Room) spareAdmissions(now int64) uint32 {
 	half := (r.cfg.MaxActive + 1) / 2
 	if r.phase != Opened || len(r.deferred.byMark) == 0 || r.countInside() >= half {
@@ -115,11 +114,17 @@ func (r *Room) spareAdmissions(now int64) uint32 {
 	return min(half-r.countInside(), r.coveredByHalf(now))
 }
 
-// countActive returns how many tickets count against MaxActive. Those above their networks' shares do not, so that they keep
-// nobody waiting. The exemption stays bounded if an operator lowers MaxActive.
+// countActive returns how many tickets count against MaxActive.
 func (r *Room) countActive() uint32 {
-	return r.countInside() - min(r.byNetwork.aboveShares, r.cfg.MaxActive/2)
+	if r.exemptsAboveShares() {
+		return r.countInside() - min(r.byNetwork.aboveShares, r.cfg.MaxActive/2)
+	}
+	return r.countInside()
 }
+
+// exemptsAboveShares reports whether admissions above a network's share are left out of MaxActive. Only one cluster version does
+// that, and its logs must replay as they were applied.
+func (r *Room) exemptsAboveShares() bool { return r.rooms.version() == ShareTurnsVersion }
 
 // anyDeferredPossible reports whether a deferred ticket could be admitted if the room had space. Read-only.
 func (r *Room) anyDeferredPossible(now int64, withSeats uint64) bool {
@@ -164,7 +169,7 @@ func (r *Room) promoteToSpare(now int64, limit int) {
 			continue
 		}
 		skipped[mark] += i
-		if r.shareIsUsedUp(mark, rules) && r.rooms.version() >= ShareTurnsVersion {
+		if r.exemptsAboveShares() && r.shareIsUsedUp(mark, rules) {
 			r.setFlag(rest[i], aboveShare)
 		}
 		r.promoteTicket(rest[i])

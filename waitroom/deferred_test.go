@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/shard/network"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // crowd is a room whose guests have marks. It is restored from its snapshot and checked after each step.
@@ -18,7 +19,7 @@ type crowd struct {
 }
 
 func newCrowd(t *testing.T, cfg Config) *crowd {
-	c := &crowd{T: t, inv: newStock(), now: 1, version: ShareTurnsVersion}
+	c := &crowd{T: t, inv: newStock(), now: 1, version: opcode.Newest}
 	c.rs = New(c.inv)
 	if _, err := c.rs.Open(c.now, &OpenRoom{ID: "event/x", Config: cfg}); err != nil {
 		t.Fatal(err)
@@ -202,28 +203,56 @@ func TestBarringSharesTheBudgetOfALogEntry(t *testing.T) {
 	c.want(Barred, len(tickets)-200, tickets[:len(tickets)-200])
 }
 
-func TestAdmissionsAboveAShareKeepNobodyWaiting(t *testing.T) {
+func TestMaxActiveCountsAdmissionsAboveAShare(t *testing.T) {
 	c := newCrowd(t, Config{MaxActive: 100, NewPerMinute: 6000, FirstUse: 600_000, Session: 600_000})
 	campus := c.join(80, script)
 	c.step(1000)
 	c.want(Admitted, 50, campus)
 
 	c.step(1000)
-	c.want(Admitted, 60, c.join(60, 0))
+	others := c.join(60, 0)
+	c.step(1000)
+	c.want(Admitted, 50, others)
 
-	// The campus takes only its share of max_active, and gets no further turn while the room is full.
+	// The places that the campus gives up go to those who wait, and not to its deferred tickets.
+	for _, n := range campus[:10] {
+		if err := c.rs.Leave(c.now, &Leave{0, n}); err != nil {
+			t.Fatal(err)
+		}
+	}
 	c.step(1000)
-	c.want(Admitted, 40-network.LeastEntries/2, c.join(40, 0))
-	c.step(1000)
-	c.want(Admitted, 50, campus)
+	c.want(Admitted, 60, others)
+	c.want(Admitted, 40, campus)
 }
 
-func TestAdmissionsAboveAShareCountInOlderClusters(t *testing.T) {
-	c := newCrowd(t, longSessions)
-	c.version = ShareTurnsVersion - 1
-	c.join(100, script)
-	c.step(1000)
-	c.want(Admitted, 20, c.join(30, 0))
+func TestAdmissionsAboveAShareInOlderClusters(t *testing.T) {
+	for version, admitted := range map[uint32]int{ShareTurnsVersion - 1: 20, ShareTurnsVersion: 30} {
+		c := newCrowd(t, longSessions)
+		c.version = version
+		c.join(100, script)
+		c.step(1000)
+		c.want(Admitted, admitted, c.join(30, 0))
+
+		// After the upgrade, everybody inside counts.
+		c.version = opcode.Newest
+		c.step(1000)
+		c.want(Admitted, 0, c.join(1, 0))
+	}
+}
+
+func TestNewPerMinuteCountsAdmissionsAboveAShare(t *testing.T) {
+	cfg := longSessions
+	cfg.MaxActive = 1000
+	cfg.NewPerMinute = 30
+	c := newCrowd(t, cfg)
+	all := c.join(100, script)
+	for second := range 59 {
+		if second == 40 {
+			all = append(all, c.join(100, 0)...)
+		}
+		c.step(1000)
+	}
+	c.want(Admitted, 30, all)
 }
 
 func TestOneNetworkNeverExceedsMaxActive(t *testing.T) {

@@ -7,8 +7,7 @@ package waitroom
 //   - The counts in inState add up to the number of tickets that are not forgotten.
 //   - A ticket waits if and only if its lane marks its slot as waiting. Slots that the draw has yet to fill are marked too.
 //   - A ticket is Admitted or InShop if and only if it has a record in active.
-//   - No 60 s have more than NewPerMinute admissions, and after an admission at most MaxActive tickets are inside, not
-//     counting up to MaxActive/2 that were admitted above their networks' shares.
+//   - No 60 s have more than NewPerMinute admissions, and after an admission at most MaxActive tickets are inside.
 //   - An entrant has at most one live ticket. It is the entrant's newest, which the index finds.
 type Room struct {
 	head

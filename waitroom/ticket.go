@@ -49,7 +49,7 @@ const noSlot = 1<<32 - 1
 const (
 	inDraw      = 0x80
 	wasDeferred = 0x40
-	aboveShare  = 0x20 // the ticket was promoted although its network had its share; needs ShareTurnsVersion
+	aboveShare  = 0x20 // the ticket was promoted although its network had its share; set only at ShareTurnsVersion
 	stateMask   = 0x1f
 )
 

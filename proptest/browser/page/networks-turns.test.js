@@ -1,4 +1,4 @@
-// A network's share never refuses a guaranteed turn, and admissions above it keep nobody else waiting.
+// A network's share never refuses a guaranteed turn, and admissions above it leave half of the room to others.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { until } from '../harness/index.js';
@@ -69,16 +69,16 @@ for (const websocket of [true, false]) {
   });
 }
 
-test('the last of 60 buyers gets in at once, although one address has filled half of the room', async (t) => {
+test('the last of 50 buyers gets in at once, although one address has filled half of the room', async (t) => {
   const night = await venue.night(HOUSE, { ...GUESTS, waiting_room: { max_active: 100, new_per_minute: 6000 } });
   const admits = (/** @type {number} */ count) => until(`${count} admissions`, async () => (await night.call('GET', '/room')).admitted === count);
   await Promise.all(upTo(80).map(() => join(night, CAMPUS)));
   await admits(50);
-  await Promise.all(upTo(59).map((n) => join(night, from(`198.51.100.${n}`))));
+  await Promise.all(upTo(49).map((n) => join(night, from(`198.51.100.${n}`))));
 
   const dee = await joinOnPhone(t, night, from('198.51.100.200'));
   await dee.queueIs('admitted');
-  await admits(110);
+  await admits(100);
   const { items: [{ queued, inside, deferred }] } = await night.call('GET', '/networks');
   assert.deepEqual({ queued, inside, deferred }, { queued: 0, inside: 50, deferred: 30 });
 });

@@ -15,12 +15,11 @@ import (
 // NetworkHouse crowds a waiting room with the guests of a few networks, and checks what the manual promises them and the other buyers.
 type NetworkHouse struct {
 	*roomHouse
-	guarantee   bool
-	limit       uint32                  // places per holder
-	holders     []string                // all who have ever joined
-	marks       map[string]network.Mark // by holder, as of joining
-	wasDeferred map[uint32]bool         // by ticket
-	successors  map[uint32]bool         // the tickets that were made by a takeover
+	guarantee  bool
+	limit      uint32                  // places per holder
+	holders    []string                // all who have ever joined
+	marks      map[string]network.Mark // by holder, as of joining
+	successors map[uint32]bool         // the tickets that were made by a takeover
 }
 
 // The house is small enough for the least shares to apply: 14 tickets and 30 places, and half of each for anonymous guests.
@@ -46,7 +45,7 @@ func NewNetworkHouse(d property.Dice) (*NetworkHouse, error) {
 	base, err := newRoomHouse(d, 1, 1, networkPlaces, inventory.CountHolders)
 	h := &NetworkHouse{
 		roomHouse: base, guarantee: !property.OneIn(d, 3), limit: property.Pick[uint32](d, 1, 6, 6, 25),
-		marks: map[string]network.Mark{}, wasDeferred: map[uint32]bool{}, successors: map[uint32]bool{},
+		marks: map[string]network.Mark{}, successors: map[uint32]bool{},
 	}
 	err = errors.Join(err, h.addToRoom(0, waitroom.Config{Guarantee: h.guarantee, PerHolder: h.limit}))
 	err = errors.Join(err, h.do(&waitroom.Set{Mask: waitroom.SetMaxActive, MaxActive: networkMaxActive}))
@@ -59,7 +58,7 @@ func NewNetworkHouse(d property.Dice) (*NetworkHouse, error) {
 // fillBehindOneNetwork lets a network get above its share in the empty room, and then sends a shop's buyers for all places inside.
 // Random steps seldom get there.
 func (h *NetworkHouse) fillBehindOneNetwork() error {
-	if err := errors.Join(h.joinMany(networkMarks[0], networkMaxActive/2), h.Verify(), h.admit()); err != nil {
+	if err := errors.Join(h.joinMany(networkMarks[0], networkMaxActive), h.Verify(), h.admit()); err != nil {
 		return err
 	}
 	return errors.Join(h.joinMany(0, networkMaxActive), h.Verify(), h.admit())
@@ -235,16 +234,16 @@ func (h *NetworkHouse) admit() error {
 		return nil
 	}
 
-	// Only admissions within their networks' shares may keep a ticket in line.
-	uses := h.uses()
-	withinShares := uses[0].inside + min(uses[1].inside, shareOf(1, network.LeastEntries)) + min(uses[2].inside, shareOf(2, network.LeastEntries))
-	if info.Waiting > 0 && withinShares < networkMaxActive {
-		return fmt.Errorf("%d wait, although only %d are inside within their shares", info.Waiting, withinShares)
+	// Only a full room may keep a ticket in line.
+	inside := info.Admitted + info.InShop
+	if info.Waiting > 0 && inside < networkMaxActive {
+		return fmt.Errorf("%d wait, although only %d are inside", info.Waiting, inside)
 	}
-	h.sawIf(info.Waiting > 0 && withinShares < info.Admitted+info.InShop, "full with a network above its share")
+	uses := h.uses()
+	h.sawIf(info.Waiting > 0 && uses[1].inside > shareOf(1, network.LeastEntries), "full with a network above its share")
 
 	// While the room is less than half full, only a network's places may keep its guests out.
-	if info.Admitted+info.InShop >= networkMaxActive/2 {
+	if inside >= networkMaxActive/2 {
 		return nil
 	}
 	halfIsPromised := h.guarantee && 2*(info.Promised+h.limit) > h.First.State.Event(0).FreePlaces()
@@ -269,17 +268,14 @@ func (h *NetworkHouse) Verify() error {
 		if id != 0 && use.places > max(shareOf(id, 30), h.limit) {
 			return fmt.Errorf("network %d holds or is promised %d places", id, use.places)
 		}
+		// With a guarantee, tickets that have waited for their network's places come on top.
+		if id != 0 && !h.guarantee && use.inside > max(shareOf(id, network.LeastEntries), networkMaxActive/2) {
+			return fmt.Errorf("network %d has %d inside, which leaves others less than half of the room", id, use.inside)
+		}
 	}
 
 	live := h.liveTickets()
-	neverDeferred := 0
 	for _, t := range live {
-		if t.State == waitroom.Deferred {
-			h.wasDeferred[t.number] = true
-		}
-		if t.isInside() && !h.wasDeferred[t.number] {
-			neverDeferred++
-		}
 		if t.Offer.Miss == waitroom.MissNetwork {
 			return fmt.Errorf("the request of %s is refused in a guaranteed turn", t.holder)
 		}
@@ -291,11 +287,8 @@ func (h *NetworkHouse) Verify() error {
 		}
 	}
 
-	info := h.info()
-	inside := info.Admitted + info.InShop
-	if neverDeferred > networkMaxActive || inside > networkMaxActive*3/2 {
-		return fmt.Errorf("%d are inside, of whom %d were never deferred", inside, neverDeferred)
+	if info := h.info(); info.Admitted+info.InShop > networkMaxActive {
+		return fmt.Errorf("%d are inside", info.Admitted+info.InShop)
 	}
-	h.sawIf(inside > networkMaxActive, "more than max_active inside")
 	return nil
 }

@@ -36,7 +36,6 @@ func (h *NetworkHouse) takeOver() error {
 	if n == 0 || after.Mark != h.marks[c.To] || guest.State != waitroom.GaveUp || !keepsPlace(&before.TicketInfo, &after) {
 		return fmt.Errorf("after %+v, the ticket %+v has become %+v, and the guest has %+v", c, before.TicketInfo, after, guest)
 	}
-	h.wasDeferred[n] = h.wasDeferred[before.number]
 	h.successors[n] = true
 	h.sawIf(before.Guaranteed > 0, "promise taken over")
 	h.sawIf(before.State == waitroom.Deferred && after.State != waitroom.Deferred, "takeover ends a deferral")

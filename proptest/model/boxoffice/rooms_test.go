@@ -39,7 +39,7 @@ func TestGuaranteeFromSeeds(t *testing.T) {
 func TestNetworksFromSeeds(t *testing.T) {
 	t.Parallel()
 	reach := property.Once(
-		"waits for the network's places", "claimed from another network", "claimed more than a tenth", "hold grown", "more than max_active inside",
+		"waits for the network's places", "claimed from another network", "claimed more than a tenth", "hold grown",
 		"promise taken over", "takeover ends a deferral", "full with a network above its share",
 	)
 	property.Seeds(t, 6, 100, reach, func(d property.Dice) (property.Tally, error) {
