@@ -23,16 +23,18 @@ func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
 		return errors.New("transport: Serve: l is nil: it needs a listener")
 	}
 
-	// Config.Callers rules out the fast path, because that function may look at anything in an http.Request.
 	l = s.bounded(s.accepting("the listener", l))
 	stopWatching := watchConns(s.conns)
 	defer stopWatching()
 	public := s.httpServer(s.onMainPort(s.public), writeTimeout)
 	public.ConnState = trackConns(s.conns)
-	servers := []portServer{public}
+
+	// Config.Callers rules out the fast path, because that function may look at anything in an http.Request.
+	var fastPath func(*listener.Exchange)
 	if usesOwnKeys := s.callers.check == nil; usesOwnKeys {
-		servers[0] = listener.NewFront(public, s.conns, s.serveFront)
+		fastPath = s.serveFront
 	}
+	servers := []*listener.Front{listener.NewFront(public, s.conns, fastPath)}
 	listeners := []net.Listener{s.secured(l, "h2", "http/1.1")}
 
 	if ops != nil {
@@ -42,7 +44,7 @@ func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
 		stopWatchingOps := watchConns(operators)
 		defer stopWatchingOps()
 		private.ConnState = trackConns(operators)
-		servers = append(servers, private)
+		servers = append(servers, listener.NewFront(private, operators, nil))
 		listeners = append(listeners, boundedOps(s.accepting("the operations listener", ops), operators))
 	}
 
@@ -68,13 +70,7 @@ func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
 	return err
 }
 
-type portServer interface {
-	Serve(net.Listener) error
-	Shutdown(context.Context) error
-	Close() error
-}
-
-func (s *Server) drain(servers []portServer) {
+func (s *Server) drain(servers []*listener.Front) {
 	var ending sync.WaitGroup
 	for _, server := range servers {
 		ending.Go(func() { s.shutDown(server) })
@@ -85,7 +81,7 @@ func (s *Server) drain(servers []portServer) {
 	s.pipeline.Observer.Close()
 }
 
-func (s *Server) shutDown(server portServer) {
+func (s *Server) shutDown(server *listener.Front) {
 	ctx, cancel := context.WithTimeout(context.Background(), s.limits.Drain)
 	defer cancel()
 	if err := server.Shutdown(ctx); err != nil {

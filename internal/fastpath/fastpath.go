@@ -13,7 +13,9 @@ type Server interface {
 	Close() error
 }
 
-// Wrap takes over a server for plain HTTP, whose ErrorLog, ConnState, MaxHeaderBytes and timeouts for headers, writes and idle connections
-// must be set. A GET for one of the paths then reaches the server's handler without net/http, at half the cost. Its response is
-// buffered, and its context does not end when the client hangs up. Package transport sets Wrap.
+// Wrap takes over a server whose ErrorLog, MaxHeaderBytes and timeouts for headers and idle connections must be set. The server then
+// closes a connection after ambiguous framing, which net/http does not. Package transport sets Wrap.
+//
+// A GET for one of the paths reaches the server's handler without net/http, at half the cost. Its response is buffered, and its context
+// does not end when the client hangs up. Paths need plain HTTP, and the server's WriteTimeout.
 var Wrap func(server *http.Server, paths []string) Server

@@ -25,20 +25,27 @@ type Front struct {
 	drained  chan struct{}           // closed when stopping is set and open is empty
 }
 
-// NewFront puts a front before server, which it takes over. The server's ErrorLog, ConnState, MaxHeaderBytes, and timeouts for headers,
-// writes and idle connections must be set, and apply to the front too. tracker is the Tracker that ConnState reports to.
+// NewFront puts a front before server, which it takes over. The server's ErrorLog, MaxHeaderBytes, and timeouts for headers and idle
+// connections must be set, and apply to the front too. tracker is the Tracker that the server's ConnState reports to.
 //
 // serve is offered requests with at most a short body, on the connection's goroutine. If it sends no response, server gets the request.
+// It needs the server's WriteTimeout. If serve is nil, the front only closes connections after ambiguous framing.
 func NewFront(server *http.Server, tracker *Tracker, serve func(*Exchange)) *Front {
+	if serve == nil {
+		serve = func(*Exchange) {}
+	}
 	s := &Front{http: server, tracker: tracker, serve: serve, open: map[*frontConn]struct{}{}, drained: make(chan struct{})}
 	track := server.ConnState
 	server.ConnState = func(conn net.Conn, state http.ConnState) {
-		track(conn, state)
+		if track != nil {
+			track(conn, state)
+		}
 		if wrapped, ok := conn.(fronted); ok {
 			wrapped.front().stateChanged(state)
 		}
 	}
 	server.Handler = withUpgradeWriter(server.Handler)
+	closeAfterAmbiguousFraming(server)
 	return s
 }
 

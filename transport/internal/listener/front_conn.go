@@ -37,6 +37,8 @@ type frontConn struct {
 	lastWasPost          bool
 	lastForwardedWasPost bool
 
+	framing framingWatch // of the bytes that are forwarded once toForward is forwardAll
+
 	responding atomic.Bool // net/http has begun to write the current response
 }
 
@@ -94,7 +96,9 @@ func (c *frontConn) forward(buffer []byte) (n int, err error) {
 		n, err = c.Conn.Read(buffer)
 	}
 
-	if c.toForward != forwardAll {
+	if c.toForward == forwardAll {
+		c.framing.note(buffer[:n])
+	} else {
 		c.toForward -= int64(n)
 	}
 	return n, err

@@ -159,10 +159,18 @@ func compare(t *testing.T, text string, step int) int {
 			}
 		}), text, step)
 	})
-	if !slices.Equal(got, want) {
+	if !slices.Equal(got, want) && !mayEndEarly(text) {
 		t.Errorf("%.400q in steps of %d:\n got %.200q\nwant %.200q", text, step, got, want)
 	}
 	return int(served.Load())
+}
+
+// mayEndEarly reports whether the front may find ambiguous framing, after which only net/http keeps the connection.
+func mayEndEarly(text string) bool {
+	text = strings.ReplaceAll(text, "~", "")
+	var watch framingWatch
+	watch.note([]byte(text))
+	return watch.sawBoth.Load() || watch.sawCoding.Load() && strings.Contains(text, "HTTP/1.0")
 }
 
 func message(line, body string, headers ...string) string {

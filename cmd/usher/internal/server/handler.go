@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"crypto/tls"
 	"log/slog"
 	"net"
 	"net/http"
@@ -38,7 +39,6 @@ func (n *Node) CloseHandlers() { n.server.Close() }
 func (s *Site) ServeHandler(ctx context.Context, h http.Handler, hotPaths ...string) error {
 	server := &http.Server{
 		Handler:           h,
-		TLSConfig:         s.tls(),
 		ReadHeaderTimeout: 10 * time.Second,
 		IdleTimeout:       130 * time.Second, // a proxy must close first, or a POST can meet the close; Caddy waits 2 minutes
 		MaxHeaderBytes:    64 << 10,
@@ -47,26 +47,27 @@ func (s *Site) ServeHandler(ctx context.Context, h http.Handler, hotPaths ...str
 	most := HandlerConnections(s.Log)
 	shedConnections(server, most)
 
-	var serving fastpath.Server = server
 	listener := retrying(s.Listener, s.Log)
 	if s.HTTPS == nil && len(hotPaths) > 0 { // the fast path is fastest on connections that no listener has wrapped
 		server.WriteTimeout = time.Minute
-		serving = fastpath.Wrap(server, hotPaths)
 	} else {
+		hotPaths = nil
 		listener = netutil.LimitListener(listener, most)
 	}
+	serving := fastpath.Wrap(server, hotPaths)
 
 	var running sync.WaitGroup
 	defer running.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	failed := make(chan error, 1)
-	if s.HTTPS == nil {
-		running.Go(func() { failed <- serving.Serve(listener) })
-	} else {
+	if s.HTTPS != nil {
+		config := s.tls().Clone()
+		config.NextProtos = append([]string{"h2", "http/1.1"}, config.NextProtos...)
+		listener = tls.NewListener(listener, config)
 		running.Go(func() { s.HTTPS.Run(ctx, func(string) {}) }) // Run also logs its warnings
-		running.Go(func() { failed <- server.ServeTLS(listener, "", "") })
 	}
+	failed := make(chan error, 1)
+	running.Go(func() { failed <- serving.Serve(listener) })
 	select {
 	case err := <-failed:
 		return err

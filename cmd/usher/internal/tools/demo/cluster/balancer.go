@@ -10,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/fastpath"
 )
 
 // The load balancer sends all clients to one node, because a node's heat map counts only the claims that it serves, and the
@@ -76,7 +77,7 @@ type connKey struct{}
 
 // Serve closes ln. h must include Handler or OpsHandler.
 func (c *Cluster) Serve(ctx context.Context, ln net.Listener, h http.Handler) error {
-	server := &http.Server{
+	server := fastpath.Wrap(&http.Server{
 		Handler:           h,
 		ReadHeaderTimeout: 10 * time.Second,
 		IdleTimeout:       75 * time.Second,
@@ -85,7 +86,7 @@ func (c *Cluster) Serve(ctx context.Context, ln net.Listener, h http.Handler) er
 		ConnContext: func(ctx context.Context, conn net.Conn) context.Context {
 			return context.WithValue(ctx, connKey{}, conn)
 		},
-	}
+	}, nil)
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })() // Serve returns the listener's errors
 	if err := server.Serve(ln); !errors.Is(err, http.ErrServerClosed) {
 		return err
