@@ -40,7 +40,7 @@ const ReasonNetworkLimit = "network_limit"
 
 // Place is the current state of a queue ticket.
 type Place struct {
-	Ticket  string `json:"ticket"`   // the queue ticket's id: a secret, since it gives access to the admission
+	Ticket  string `json:"ticket"`   // the queue ticket's id
 	EventID string `json:"event_id"` // the event to buy: the first wanted event with something left, or else the first wanted one
 	// Events are the wanted events in order of preference. Only for the waiting room of a series.
 	Events []string   `json:"events,omitempty"`
@@ -106,7 +106,7 @@ type Span struct {
 	High int `json:"high"`
 }
 
-// QueuePlace returns the state of a queue ticket. Errors: ErrUnknownTicket, and read errors.
+// QueuePlace returns the state of a queue ticket, whoever the caller is: see [Rooms.IsHolder]. Errors: ErrUnknownTicket, and read errors.
 func (eng *Engine) QueuePlace(ctx context.Context, ticket string) (Place, error) {
 	e := instanceOf(eng)
 	room, n, err := e.findTicket(ctx, ticket)
@@ -117,6 +117,21 @@ func (eng *Engine) QueuePlace(ctx context.Context, ticket string) (Place, error)
 		return Place{}, err
 	}
 	return e.positionOf(ctx, room, n)
+}
+
+// IsHolder reports whether a queue ticket belongs to a holder. Check that before you read, change or end a ticket for a buyer, because
+// tickets appear in URLs and logs. A ticket that the room has forgotten has nothing to protect, and counts as anybody's. Errors:
+// *InvalidError, ErrUnknownTicket, and read errors.
+func (rooms *Rooms) IsHolder(ctx context.Context, ticket, holderID string) (bool, error) {
+	room, n, err := instanceOf(rooms.eng).findTicket(ctx, ticket)
+	if err != nil {
+		return false, err
+	}
+	holder, err := CanonicalHolderID(holderID)
+	if err != nil {
+		return false, err
+	}
+	return room.IsHolder(ctx, n, holder)
 }
 
 func (e *instance) positionOf(ctx context.Context, room *queue.Room, n uint32) (Place, error) {

@@ -220,10 +220,10 @@ var rights = []right{
 	{call: "POST /v1/events/{event_id}/queue", ask: (*rightsWorld).join, want: "401 401   201 403 404   403 201 201 201   403 404 404"},
 	{call: "POST /v1/events/{event_id}/queue/takeover", ask: (*rightsWorld).takeover, want: "401 401   200 403 404   403 200 200 200   403 404 404"},
 	// Who has a queue ticket may use it, as with one of paper.
-	{call: "GET /v1/queue/{ticket}", ask: (*rightsWorld).queueTicket, want: "401 401   200 200 404   403 200 200 200   403 404 404"},
-	{call: "DELETE /v1/queue/{ticket}", ask: (*rightsWorld).queueTicket, want: "401 401   204 204 404   403 204 204 204   403 404 404"},
-	{call: "PUT /v1/queue/{ticket}/request", ask: seatRequest(`{"quantity":2}`), want: "401 401   200 200 404   403 200 200 200   403 404 404"},
-	{call: "DELETE /v1/queue/{ticket}/request", ask: seatRequest(""), want: "401 401   200 200 404   403 200 200 200   403 404 404"},
+	{call: "GET /v1/queue/{ticket}", ask: (*rightsWorld).queueTicket, want: "401 401   200 404 404   403 200 200 200   403 404 404"},
+	{call: "DELETE /v1/queue/{ticket}", ask: (*rightsWorld).queueTicket, want: "401 401   204 404 404   403 204 204 204   403 404 404"},
+	{call: "PUT /v1/queue/{ticket}/request", ask: seatRequest(`{"quantity":2}`), want: "401 401   200 404 404   403 200 200 200   403 404 404"},
+	{call: "DELETE /v1/queue/{ticket}/request", ask: seatRequest(""), want: "401 401   200 404 404   403 200 200 200   403 404 404"},
 	{call: "GET /v1/events/{event_id}/room/demand", ask: func(w *rightsWorld) asked { return asked{path: "/v1/events/" + w.queued + "/room/demand"} }, want: "401 401   403 403 403   200 200 200 200   404 404 404"},
 	{call: "POST /v1/admissions", ask: (*rightsWorld).admission, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 	{call: "GET /v1/events/{event_id}/networks", ask: event("/networks"), want: "401 401   403 403 403   200 200 200 200   404 404 404"},
@@ -379,7 +379,7 @@ var socketRights = map[string]struct {
 		func(w *rightsWorld) string {
 			return fmt.Sprintf(`{"id":7,"subscribe":{"ticket":%q}}`, w.joinRoom(w.queued, w.holder).Ticket)
 		},
-		"unauthenticated unauthenticated   ok ok unknown_ticket   forbidden ok ok ok   forbidden unknown_ticket unknown_ticket",
+		"unauthenticated unauthenticated   ok unknown_ticket unknown_ticket   forbidden ok ok ok   forbidden unknown_ticket unknown_ticket",
 	},
 	"priority": {func(w *rightsWorld) string {
 		return fmt.Sprintf(`{"id":7,"priority":{"event_id":%q,"level":"low"}}`, w.event)

@@ -41,7 +41,7 @@ async function takeTurns(origin, first, second, screenshot) {
   await second.finds('h1:text-is("Sole Mates")');
   await second.inspect(screenshot);
 
-  const entering = second.page.waitForRequest(/usher_token=/);
+  const entering = second.page.waitForRequest(/usher_ticket=/);
   await first.page.goto(`${origin}/thanks`);
   const link = (await entering).url();
   await second.finds('#shop');

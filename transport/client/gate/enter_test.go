@@ -254,3 +254,19 @@ func TestPagesOfOtherClients(t *testing.T) {
 		})
 	}
 }
+
+// Usher gives the queue page no admission token for a ticket that the gate has got.
+func TestLinkWithOnlyATicketAdmitsItsHolder(t *testing.T) {
+	inAllModes(t, Config{}, func(w *world) {
+		w.admitted()
+		bob := w.browser()
+		link, _, _ := strings.Cut(bob.waits("/buy"), "&"+tokenParam)
+		w.sleep(7 * time.Minute)
+		w.browser().waits(link)
+
+		w.fail(func(out http.ResponseWriter, r *http.Request) bool {
+			return strings.HasSuffix(r.URL.Path, "/queue") && refuse(429, "rate_limited", "")(out, r)
+		})
+		w.equal("the page", bob.navigate("GET", link).Body.String(), "GET /buy")
+	})
+}

@@ -26,7 +26,7 @@ func (a *API) queueRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", JoinPath, QueuePermission, joinInScope, readJoin, a.join, joinReply),
 		dispatch.Define("POST", JoinPath+"/takeover", access.Buy, takeoverInScope, readTakeover, a.takeOver, dispatch.Items),
-		dispatch.Define("GET", PositionPath, QueuePermission, scope.None, readTicket, a.position, positionReply), // checkPosition checks the scope
+		dispatch.Define("GET", PositionPath, QueuePermission, scope.None, readTicket, a.position, positionReply), // shownPosition checks the scope
 		dispatch.Define("DELETE", PositionPath, access.Buy, scope.QueueTicket, readLeave, dispatch.WithoutResult(a.Engine.LeaveQueue), dispatch.NoContent),
 		dispatch.Define("PUT", PositionPath+"/request", access.Buy, scope.QueueTicket, readNewRequest, a.setRequest, positionReply),
 		dispatch.Define("DELETE", PositionPath+"/request", access.Buy, scope.QueueTicket, readWithdrawal, a.setRequest, positionReply),
@@ -176,23 +176,32 @@ type ticketRequest struct {
 
 func readTicket(c *Request) ticketRequest {
 	c.Consistency()
+	c.ActFor("")
 	return ticketRequest{c.Path("ticket"), c.Query().Text("return_url")}
 }
 
-// position returns the state of a queue ticket. Anyone who has the ticket gets its admission token too.
 func (a *API) position(ctx context.Context, r ticketRequest) (ticketPosition, error) {
 	p, err := a.Engine.QueuePlace(ctx, r.ticket)
 	if err != nil {
 		return ticketPosition{}, err
 	}
-	return ticketPosition{p, r.returnURL}, a.checkPosition(ctx, p.EventID, r.returnURL)
+	return a.shownPosition(ctx, p, r.returnURL)
 }
 
-func (a *API) checkPosition(ctx context.Context, eventID, returnURL string) error {
-	if !scope.Of(ctx).Reaches(eventID) {
-		return engine.ErrUnknownTicket
+// shownPosition returns what the caller may see of a place.
+func (a *API) shownPosition(ctx context.Context, p engine.Place, returnURL string) (ticketPosition, error) {
+	if !scope.Of(ctx).Reaches(p.EventID) {
+		return ticketPosition{}, engine.ErrUnknownTicket
 	}
-	return a.checkReturn(ctx, eventID, returnURL)
+	foreign, err := scope.IsForeignTicket(ctx, a.Backend, p.Ticket, engine.CallerFrom(ctx).Holder)
+	if foreign {
+		err = scope.MayWatch(ctx, a.Backend, &p)
+		p = scope.Watched(p)
+	}
+	if err != nil {
+		return ticketPosition{}, err
+	}
+	return ticketPosition{p, returnURL}, a.checkReturn(ctx, p.EventID, returnURL)
 }
 
 func positionReply(p ticketPosition) Response {
@@ -201,10 +210,12 @@ func positionReply(p ticketPosition) Response {
 
 func readLeave(c *Request) string {
 	c.IdempotencyKey() // checked, but not used: leaving twice changes nothing
+	c.ActFor("")
 	return c.Path("ticket")
 }
 
 func readNewRequest(c *Request) engine.RequestChange {
+	c.ActFor("")
 	return engine.RequestChange{Ticket: c.Path("ticket"), Request: request.SeatRequest(c.Body())}
 }
 

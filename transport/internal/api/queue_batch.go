@@ -145,10 +145,11 @@ func (a *API) ReadPositions(ctx context.Context, all []*Request, respond Respond
 			respond(i, Response{}, err)
 			return
 		}
-		if a.checkPosition(forReturnURL(all[i], returnURL), p.EventID, returnURL) != nil {
+		shown, err := a.shownPosition(engine.WithConsistency(all[i].Context(), engine.Local), p, returnURL)
+		if err != nil {
 			respond(i, Response{}, ErrNotAsync) // this replica may be behind, so let the route ask the leader before it rejects
 			return
 		}
-		respond(i, positionReply(ticketPosition{p, returnURL}), nil)
+		respond(i, positionReply(shown), nil)
 	})
 }

@@ -45,7 +45,11 @@ func withToken(returnURL string, p engine.Place) string {
 	if strings.HasSuffix(returnURL, "?") || strings.HasSuffix(returnURL, "&") {
 		separator = ""
 	}
-	return returnURL + separator + tokenParam + "=" + url.QueryEscape(p.AdmissionToken) + "&" + ticketParam + "=" + url.QueryEscape(p.Ticket)
+	token := "" // only the ticket's holder has one
+	if p.AdmissionToken != "" {
+		token = tokenParam + "=" + url.QueryEscape(p.AdmissionToken) + "&"
+	}
+	return returnURL + separator + token + ticketParam + "=" + url.QueryEscape(p.Ticket)
 }
 
 // hasToken guards against a second token in the URL, where the shop could read the wrong one.

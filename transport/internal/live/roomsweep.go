@@ -187,7 +187,7 @@ func (h *roomHub) update(check ticketStatus) (readStatus bool, err error) {
 	s.version = h.version
 	s.stamp = check.stamp
 	if !unchanged {
-		s.send(queueFrame(nil, status, milestone))
+		s.send(queueFrame(nil, s.shown(status), milestone))
 	}
 	if ended(status.State) {
 		h.remove(s)

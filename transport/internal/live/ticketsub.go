@@ -4,16 +4,18 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/scope"
 )
 
 // ticketSub is a subscription to a queue ticket. Once it has been posted to its hub, only the hub's goroutine uses index and
 // the fields after it.
 type ticketSub struct {
 	sub
-	hub    *roomHub
-	ticket string
-	number uint32
-	index  int // in the hub's subs, or notInHub
+	hub     *roomHub
+	ticket  string
+	number  uint32
+	foreign bool // the client is not the ticket's holder, and only watches
+	index   int  // in the hub's subs, or notInHub
 
 	// What the client was last sent.
 	eventID        string
@@ -36,6 +38,14 @@ type ticketSub struct {
 
 // notInHub is the index of a subscription that its hub has not added yet, or has removed.
 const notInHub = -1
+
+// shown returns what the client may see of its ticket's status.
+func (s *ticketSub) shown(status engine.Place) engine.Place {
+	if s.foreign {
+		return scope.Watched(status)
+	}
+	return status
+}
 
 type verdict uint8
 

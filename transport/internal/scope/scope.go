@@ -93,22 +93,6 @@ func checkWaitlistEntry(r *dispatch.Request) error {
 	return nil
 }
 
-// QueueTicket checks the event but not the holder: whoever has a queue ticket may use it.
-func QueueTicket[In any](r *dispatch.Request, _ In) error {
-	if !r.Caller.Identity.Limited() {
-		return nil
-	}
-	return checkQueueTicket(r, r.Path("ticket"))
-}
-
-func checkQueueTicket(r *dispatch.Request, ticket string) error {
-	p, err := r.Backend.Engine.QueuePlace(r.Context(), ticket)
-	if err == nil && !r.Caller.Identity.Reaches(p.EventID) {
-		return engine.ErrUnknownTicket
-	}
-	return err
-}
-
 func actsFor(r *dispatch.Request, holderID string) bool {
 	return r.Caller.Holder == "" || r.Caller.Holder == holderID
 }

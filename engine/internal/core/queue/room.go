@@ -133,6 +133,22 @@ func (r *Room) ReadTicket(ctx context.Context, n uint32) (view TicketView, err e
 	return view, err
 }
 
+// IsHolder reports whether ticket n is the holder's, or forgotten. It catches up as ReadTicket does.
+func (r *Room) IsHolder(ctx context.Context, n uint32, holder string) (bool, error) {
+	var ticket waitroom.Admission
+	err := r.q.Replicas.RetryAfterCatchUp(ctx, r.Group, func() error {
+		found := false
+		if err := r.View(func(room *waitroom.Room, _ int64) { ticket, found = room.Admission(n) }); err != nil || found {
+			return err
+		}
+		return waitroom.ErrUnknownTicket
+	})
+	if err != nil {
+		return false, err
+	}
+	return ticket.State == waitroom.Forgotten || ticket.Entrant == r.EntrantID(holder), nil
+}
+
 func (r *Room) Shared() bool { return strings.HasPrefix(r.ID, "series/") }
 
 // Tier returns "" for the general lane and for an unknown one.

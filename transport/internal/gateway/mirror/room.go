@@ -49,14 +49,14 @@ func newRoom(m *Rooms, id string) *room {
 	return r
 }
 
-func (r *room) add(ticket string, found *FoundPosition) uint32 {
+func (r *room) add(ticket string, found *FoundPosition, foreign bool) uint32 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.handles++
 	for r.followers[r.handles] != nil {
 		r.handles++
 	}
-	f := &ticketFollower{ticket: ticket, handle: r.handles}
+	f := &ticketFollower{ticket: ticket, handle: r.handles, foreign: foreign}
 	r.followers[f.handle] = f
 	r.store(f, found)
 	r.skew = time.Until(found.Position.ServerTime)
@@ -103,6 +103,14 @@ func (r *room) Number(n uint32) uint32 {
 		return f.number
 	}
 	return 0
+}
+
+// IsForeign reports whether subscription n was made for somebody other than the ticket's holder.
+func (r *room) IsForeign(n uint32) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	f := r.followers[n]
+	return f == nil || f.foreign
 }
 
 // Ahead reports whether the position is served as it was fetched: while it is newer than the progress document, and once the

@@ -59,7 +59,7 @@ func (m *Rooms) Close() {
 // handle n is not the ticket's number, which can belong to another ticket after a restore. Errors: engine.ErrUnknownTicket,
 // engine.ErrClosed, and those of the RoomSource.
 func (m *Rooms) Line(ctx context.Context, ticket string) (line serving.Line[engine.Place], n uint32, err error) {
-	found, err := m.lookUp(ctx, ticket)
+	found, foreign, err := m.lookUp(ctx, ticket)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	switch {
@@ -77,7 +77,7 @@ func (m *Rooms) Line(ctx context.Context, ticket string) (line serving.Line[engi
 		m.rooms[found.Line] = r
 		m.running.Go(r.run)
 	}
-	return r, r.add(ticket, found), nil
+	return r, r.add(ticket, found, foreign), nil
 }
 
 func (m *Rooms) fetch(ctx context.Context, tickets []string) (PositionsResponse, error) {

@@ -50,6 +50,7 @@ type ticketFollower struct {
 	needs   uint64 // a position older than this version is of no use; >= version
 	due     urgency
 
+	foreign               bool // the subscriber is not the ticket's holder
 	series                bool // the ticket is for events of a series, which its position lists
 	nothingLeft, saleOver bool // as fetched; used if the document does not list the ticket's event
 }

@@ -28,40 +28,41 @@ func newLookups(local bool) *lookups {
 
 type batch struct {
 	tickets   []string
+	holders   []string      // for whom each ticket is read
 	done      chan struct{} // closed when positions and err are set
 	positions PositionsResponse
 	err       error
 }
 
-// lookUp returns the position of a queue ticket, or nil if it is unknown. If the upstream's replica lacks the ticket, it retries
-// in a separate batch, which may wait for the leader without delaying other lookups.
-func (m *Rooms) lookUp(ctx context.Context, ticket string) (found *FoundPosition, err error) {
+// lookUp returns the position of a queue ticket, or nil if it is unknown. foreign says that the caller acts for another holder. If the
+// upstream's replica lacks the ticket, it retries in a separate batch, which may wait for the leader without delaying other lookups.
+func (m *Rooms) lookUp(ctx context.Context, ticket string) (found *FoundPosition, foreign bool, err error) {
 	if len(ticket) > maxTicketLen {
-		return nil, nil
+		return nil, false, nil
 	}
 	for _, stage := range []*lookups{m.lookups, m.retries} {
-		pending, index := stage.add(m, ticket)
+		pending, index := stage.add(m, ticket, engine.CallerFrom(ctx).Holder)
 		if pending == nil {
-			return nil, engine.ErrClosed
+			return nil, false, engine.ErrClosed
 		}
 		select {
 		case <-pending.done:
 		case <-ctx.Done():
-			return nil, ctx.Err()
+			return nil, false, ctx.Err()
 		}
 		if pending.err != nil {
-			return nil, pending.err
+			return nil, false, pending.err
 		}
 		found, err = pending.positions.at(index)
 		if found != nil {
-			break
+			return found, pending.positions.Foreign[index], nil
 		}
 	}
-	return found, err
+	return nil, false, err
 }
 
 // add returns the ticket's batch and its index there. The batch is nil if the mirror is closed.
-func (l *lookups) add(m *Rooms, ticket string) (*batch, int) {
+func (l *lookups) add(m *Rooms, ticket, holder string) (*batch, int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	wait := l.pace.Add()
@@ -77,6 +78,7 @@ func (l *lookups) add(m *Rooms, ticket string) (*batch, int) {
 		m.running.Go(func() { l.send(m, b, wait) })
 	}
 	l.open.tickets = append(l.open.tickets, ticket)
+	l.open.holders = append(l.open.holders, holder)
 	return l.open, len(l.open.tickets) - 1
 }
 
@@ -90,5 +92,5 @@ func (l *lookups) send(m *Rooms, b *batch, after time.Duration) {
 		l.open = nil
 	}
 	l.mu.Unlock()
-	b.positions, b.err = m.ask(m.ctx, PositionsRequest{Tickets: b.tickets, Local: l.local})
+	b.positions, b.err = m.ask(m.ctx, PositionsRequest{Tickets: b.tickets, Holders: b.holders, Local: l.local})
 }

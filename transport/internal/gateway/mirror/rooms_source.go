@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/scope"
 )
 
 const (
@@ -26,8 +27,8 @@ const (
 	maxAdmissions = 16 * maxBatch
 )
 
-// RoomSource is the upstream of a mirror. It keeps no state about its callers, and is safe for concurrent use. The id of a queue
-// ticket is the only credential, as it is for the ticket's holder.
+// RoomSource is the upstream of a mirror. It keeps no state about its callers, and is safe for concurrent use. It serves any
+// queue ticket that a gateway names, and the gateway decides what its client sees.
 type RoomSource interface {
 	Positions(context.Context, PositionsRequest) (PositionsResponse, error)
 	// Progress returns what has happened in a waiting room, without waiting. Errors: engine.ErrUnknownTicket, and read errors.
@@ -37,6 +38,8 @@ type RoomSource interface {
 // PositionsRequest names at most 1,024 queue tickets.
 type PositionsRequest struct {
 	Tickets []string `json:"tickets"`
+	// Holders has, for each ticket or for none, the holder for whom it is read; "" for an operator.
+	Holders []string `json:"holders,omitempty"`
 	// Local forbids waiting for the leader, so a ticket that is reported as unknown may exist nevertheless.
 	Local bool `json:"local,omitempty"`
 }
@@ -45,6 +48,8 @@ type PositionsRequest struct {
 type PositionsResponse struct {
 	Positions []*FoundPosition `json:"-"`
 	Packed    []byte           `json:"packed,omitempty"` // Positions, as they are sent
+	// Foreign has the tickets that do not belong to the request's holders, by their index.
+	Foreign map[int]bool `json:"foreign,omitempty"`
 	// Failed lists the tickets that could not be read and may well exist, by their index.
 	Failed map[int]PositionFailure `json:"failed,omitempty"`
 }
@@ -96,14 +101,18 @@ func (s nodeRooms) Positions(ctx context.Context, req PositionsRequest) (Positio
 	if len(req.Tickets) > maxBatch {
 		return PositionsResponse{}, problem.BadField("tickets", "has too many elements")
 	}
+	if len(req.Holders) > len(req.Tickets) {
+		return PositionsResponse{}, problem.BadField("holders", "has more elements than tickets")
+	}
 
 	positions, errs := s.findAll(ctx, req.Tickets)
 	if !req.Local {
 		s.retry(ctx, req.Tickets, positions, errs)
 	}
+	foreign := s.findForeign(ctx, &req, positions, errs)
 
 	// Report a ticket's own failure with that ticket, so that it does not fail the batch.
-	res := PositionsResponse{Positions: positions, Failed: map[int]PositionFailure{}}
+	res := PositionsResponse{Positions: positions, Foreign: foreign, Failed: map[int]PositionFailure{}}
 	for i, err := range errs {
 		if err == nil || errors.Is(err, engine.ErrUnknownTicket) {
 			continue
@@ -127,6 +136,26 @@ func (s nodeRooms) findAll(ctx context.Context, tickets []string) ([]*FoundPosit
 		positions[i], errs[i] = s.find(local, ticket, updates)
 	}
 	return positions, errs
+}
+
+// findForeign compares the tickets that were found with the request's holders. A ticket for which that fails loses its position.
+func (s nodeRooms) findForeign(ctx context.Context, req *PositionsRequest, positions []*FoundPosition, errs []error) map[int]bool {
+	foreign := map[int]bool{}
+	local := engine.WithConsistency(ctx, engine.Local)
+	for i, holder := range req.Holders {
+		if positions[i] == nil {
+			continue
+		}
+		isForeign, err := scope.IsForeignTicket(local, s.b, req.Tickets[i], holder)
+		if err != nil {
+			positions[i] = nil
+			errs[i] = err
+		}
+		if isForeign {
+			foreign[i] = true
+		}
+	}
+	return foreign
 }
 
 // retry lets the tickets that this replica has rejected wait for the leader: they may be newer than the replica.

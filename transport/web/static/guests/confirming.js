@@ -78,7 +78,7 @@ export class Confirming {
     const optional = !this.needed;
     if (optional && !this.offered) return this.#store({ intent: undefined });
     channel?.passOnCode();
-    await room?.abandonShopsPlace();
+    if (!optional) room?.abandonShopsPlace();
     if (signal.aborted) return; // Guest.watch() has begun the visit
     this.#store({ intent });
     if (optional) guest.useConfirmed();

@@ -173,14 +173,20 @@ export class Guest {
   /** Takes over the anonymous guest's places, or else ends them. Returns false if that guest still needs them. @param {{token: string, holder_id: string}} confirmed */
   async #movePlaces({ token, holder_id }) {
     if (!this.#hasStoredPlaces) return true;
-    const usher = this.clientWith(token);
     const places = [...storedPlaces(this.store, this.event).values()];
+    let inUse = false;
     try {
-      if (await this.#takeOver(usher, holder_id, this.store)) return true;
+      if (await this.#takeOver(this.clientWith(token), holder_id, this.store)) return true;
     } catch (error) {
       if (error.retryable) throw error;
-      if (error.code === 'admission_in_use' && await this.#awaitsGuest(usher, places)) return false;
+      inUse = error.code === 'admission_in_use';
     }
+
+    // Only their holder can read or end the places.
+    const anonymous = await this.#refresh('anonymous');
+    if (!anonymous) return true;
+    const usher = this.clientWith(anonymous.token);
+    if (inUse && await this.#awaitsGuest(usher, places)) return false;
     await leavePlaces(usher, this.event, places);
     return true;
   }

@@ -109,7 +109,7 @@ export class QueueView {
     this.#built('notes', this.notes, ...(form ? [] : this.#notes()));
     this.#part('proof', this.proof, [queue.place?.entrant, queue.place?.drawn_place, draw?.commitment, draw?.seed], () => [this.#proof()]);
     this.#built('foot', this.foot, this.#actions());
-    this.leave.render();
+    this.leave.render().hidden ||= this.room.onlyWatches;
     this.#placeButtons();
     this.#speak();
     this.#countDown();

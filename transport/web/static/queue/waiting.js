@@ -182,9 +182,17 @@ export class WaitingRoom {
     return [this.queue, this.other].some((queue) => queue?.token || (queue?.waits && !queue.deferred));
   }
 
-  /** Leaves the line if a shop has got the place for its visitor: no guest can take that over. If that fails, the place expires at its turn. */
-  async abandonShopsPlace() {
-    if (this.handover?.ticket && this.queue.waits) await this.usher.leaveQueue(this.handover.ticket).catch(() => {});
+  /** Whether a shop has got the place for its visitor. The page's guest is not its holder then, and can only watch it. */
+  get onlyWatches() {
+    return Boolean(this.guest && this.handover?.ticket) && this.handover.ticket === this.queue.place?.ticket;
+  }
+
+  /** Stops waiting with such a place, which no guest can take over. It ends at its turn. */
+  abandonShopsPlace() {
+    if (!this.onlyWatches || !this.queue.waits) return;
+    this.queue.close();
+    this.handover.forget();
+    this.#store.removeItem(this.queue.key);
   }
 
   /** When the line that is shown opens. */
@@ -234,7 +242,7 @@ export class WaitingRoom {
     if (this.signal.aborted) return [this.queue, this.other].forEach((queue) => queue?.close()); // a late response would otherwise be tracked
     this.#syncClock();
     this.#addAddress();
-    if (this.queue.token) this.report('admit', this.queue.place, this.queue.place.ticket);
+    if (this.queue.state === 'admitted') this.report('admit', this.queue.place, this.queue.place.ticket);
     if (this.queue.place && this.queue.place.phase !== this.phase) {
       this.phase = this.queue.place.phase;
       // The draw changes only when the line has formed, and its response is not cacheable before then.
