@@ -128,6 +128,7 @@ func (g *Gate) enterVisitor(w http.ResponseWriter, r *http.Request, v visitor, t
 	switch {
 	case p != nil:
 		g.issue(w, r, p)
+		g.lastSeen.renew(g.browserOf(r))
 		isNewTurn := g.sessions.add(p)
 		if isNewTurn && !isHTTPS(r) {
 			g.returns.entered.renew(g.browserOf(r))

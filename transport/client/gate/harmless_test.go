@@ -13,7 +13,10 @@ var (
 	crawler   = []string{"Accept", "text/html", "User-Agent", "Mozilla/5.0 (compatible; Googlebot/2.1)"}
 	ownScript = []string{"Sec-Fetch-Mode", "cors", "Sec-Fetch-Site", "same-origin"}
 	ownFrame  = []string{"Sec-Fetch-Dest", "iframe", "Sec-Fetch-Site", "same-origin", "Referer", origin + "/tickets"}
+	preflight = []string{"Origin", appOrigin, "Access-Control-Request-Method", "POST", "Sec-Fetch-Mode", "cors"}
 )
+
+const appOrigin = "http://app.shop.test"
 
 func TestSiteGetsOnlyItsOwnCookies(t *testing.T) {
 	inAllModes(t, Config{Guard: []string{"/buy"}}, func(w *world) {
@@ -93,22 +96,69 @@ func TestCrawlerReadsNothingThatAVisitorCouldNot(t *testing.T) {
 }
 
 func TestCORS(t *testing.T) {
-	const page = "http://app.shop.test"
-	preflight := []string{"Origin", page, "Access-Control-Request-Method", "POST", "Sec-Fetch-Mode", "cors"}
 	inAllModes(t, Config{}, func(w *world) {
 		w.admitted()
 		stranger := w.browser()
-		w.equal("a preflight", stranger.follow("OPTIONS", "/cart", preflight...).Body.String(), "OPTIONS /cart")
+		w.equal("a preflight", stranger.follow("OPTIONS", "/cart", preflight...).Code, 200)
 		for _, header := range []string{"Cookie", "Authorization", "Content-Type", "X-HTTP-Method-Override"} {
 			w.equal("with "+header, stranger.follow("OPTIONS", "/cart", append([]string{header, "a=b"}, preflight...)...).Code, 401)
 		}
 
-		refused := stranger.follow("POST", "/cart", "Origin", page, "Sec-Fetch-Mode", "cors")
+		refused := stranger.follow("POST", "/cart", "Origin", appOrigin, "Sec-Fetch-Mode", "cors")
 		w.equal("a call", refused.Code, 401)
-		for name, want := range map[string]string{"Allow-Origin": page, "Allow-Credentials": "true", "Expose-Headers": QueueHeader} {
+		for name, want := range map[string]string{"Allow-Origin": appOrigin, "Allow-Credentials": "true", "Expose-Headers": QueueHeader} {
 			w.equal(name, refused.Header().Get("Access-Control-"+name), want)
 		}
 	})
+}
+
+func TestPreflightGetsOnlyTheSitesPermissions(t *testing.T) {
+	inWorld(t, Config{Except: []string{"/open"}}, func(w *world) {
+		w.admitted()
+		w.site = func(out http.ResponseWriter, r *http.Request) {
+			for _, name := range []string{"Access-Control-Allow-Origin", "Vary", "Set-Cookie", "Location", "Link"} {
+				out.Header().Set(name, "a=b")
+			}
+			out.WriteHeader(http.StatusAccepted)
+			fmt.Fprint(out, "the page")
+		}
+		got := w.browser().send(w.browser().request("OPTIONS", "/cart", preflight...))
+		w.equal("the response", fmt.Sprint(got.Code, got.Header(), got.Body), "202 map[Access-Control-Allow-Origin:[a=b] Vary:[a=b]] ")
+		w.equal("an open path", w.browser().send(w.browser().request("OPTIONS", "/open", preflight...)).Body.String(), "the page")
+	})
+}
+
+func TestForwardAuthPassesOnlyPreflightsOfVisitorsInside(t *testing.T) {
+	for _, proxy := range []string{"Caddy", "nginx"} {
+		inWorld(t, Config{}, func(w *world) {
+			w.mode = modes[proxy]
+			from := func(address string) *httptest.ResponseRecorder {
+				r := w.browser().request("OPTIONS", "/cart", preflight...)
+				r.RemoteAddr = address + ":1"
+				return w.browser().send(r)
+			}
+			const adas, strangers = "192.0.2.1", "198.51.100.9"
+			w.equal("while the room has space", from(strangers).Code, 200)
+
+			ada := w.admitted()
+			for range 10 {
+				w.sleep(2 * time.Minute)
+				w.equal("Ada's", from(adas).Code, 200)
+				ada.reaches("/")
+			}
+			refused := from(strangers)
+			w.equal("a stranger's", refused.Code, 401)
+			w.equal("the way out is named", strings.Contains(refused.Body.String(), "--pass-preflights"), true)
+
+			w.room.status = map[string]any{"state": "paused"}
+			w.sleep(time.Hour)
+			w.equal("Ada's, after her turn", from(adas).Code, 401)
+
+			w.config.PassPreflights = true
+			w.useNewGate()
+			w.equal("for a site that sends no page", from(strangers).Code, 200)
+		})
+	}
 }
 
 func TestEmptyRoomStopsNoRequestOfAPage(t *testing.T) {

@@ -1,6 +1,8 @@
 package gate
 
 import (
+	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
@@ -60,6 +62,54 @@ func TestRoutesByQuery(t *testing.T) {
 			for _, target := range strings.Fields(list) {
 				w.equal(target, provider.send(provider.request("POST", target)).Code, want)
 			}
+		}
+	})
+}
+
+func TestRoutesInFormBodies(t *testing.T) {
+	const form, multipart = "application/x-www-form-urlencoded", "multipart/form-data; boundary=b"
+	part := func(disposition string) string {
+		return "--b\r\nContent-Disposition: form-data; " + disposition + "\r\n\r\ncheckout\r\n--b--\r\n"
+	}
+	const callback, home = "/index.php?route=checkout/callback", "/index.php?route=home"
+	config := Config{Guard: []string{"/index.php?route=checkout", "/shop"}, Except: []string{callback, "/shop?wc-api"}}
+	inWorld(t, config, func(w *world) {
+		ada := w.browser()
+		ada.reaches("/shop")
+		w.site = func(out http.ResponseWriter, r *http.Request) { _, _ = io.Copy(out, r.Body) } // the test notices a short body
+		for _, c := range []struct {
+			target, kind, body string
+			isOpen             bool
+		}{
+			{callback, form, "paid=1&next=route%3Dcheckout", true},
+			{callback, form, strings.Repeat("a=1&", 500) + "route=checkout%2Fcallback", true},
+			{callback, "application/json", `{"route":"checkout"}`, true},
+			{callback, multipart, part(`name="file"; filename="route"`), true},
+			{callback, multipart, part(`name=file; filename=a.txt; filename*=utf-8''a.txt`), true},
+			{home, form, "route=about", true},
+			{"/about", form, "route=checkout&a=" + strings.Repeat("a", 2<<20), true},
+
+			{callback, form, "paid=1&route=checkout", false},
+			{callback, "Application/X-WWW-Form-URLEncoded,a", "%72oute[]=checkout", false},
+			{callback, "", "a=1;route=checkout", false},
+			{callback, form, "a=" + strings.Repeat("a", 2<<20) + "&route=checkout", false},
+			{callback, multipart, part(`name="route"`), false},
+			{callback, multipart, part(`name=ROUTE`), false},
+			{callback, multipart, part(`name="a"; name="route"`), false},
+			{callback, multipart, part("name=ro\r\nute"), false},
+			{"/shop?wc-api=pay&p=1", form, "wc-api=", false},
+			{home, form, "route=checkout/cart", false},
+			{home, multipart, part(`name="route"`), false},
+		} {
+			post := func(b *browser) string {
+				r := b.request("POST", c.target, "Content-Type", c.kind)
+				r.Body = io.NopCloser(strings.NewReader(c.body))
+				r.ContentLength = int64(len(c.body))
+				return b.send(r).Body.String()
+			}
+			what := fmt.Sprintf("%s with %.80q", c.target, c.body)
+			w.equal(what, post(w.browser()) == c.body, c.isOpen)
+			w.equal("Ada's "+what, post(ada) == c.body, true)
 		}
 	})
 }

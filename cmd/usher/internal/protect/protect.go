@@ -35,11 +35,12 @@ type Cmd struct {
 	Done     []string `group:"Paths" placeholder:"PATH" help:"End the turn of a visitor who reaches this path, e.g. /thanks. Repeatable."`
 	LongPoll []string `group:"Paths" placeholder:"PATH" help:"A path that is slow on purpose, and must not lower the pace. Repeatable."`
 
-	Domain     []string      `group:"Visitors" placeholder:"NAME" help:"Give a visitor one place on this domain and all names below it. Repeatable. Default: the host, without www."`
-	Idle       time.Duration `group:"Visitors" default:"5m" placeholder:"D" help:"Free the place of a visitor who makes no request for this long (5m)."`
-	Slow       time.Duration `group:"Visitors" default:"2s" placeholder:"D" help:"A response that takes this long to begin counts as slow, for the automatic pace (2s)."`
-	FailOpen   bool          `group:"Visitors" help:"Let new visitors in while Usher is unavailable. Default: they get a 503."`
-	SecretFile string        `group:"Visitors" placeholder:"FILE" help:"File with the secret that signs the cookies, for gates with different keys. Default: derived from the key."`
+	Domain         []string      `group:"Visitors" placeholder:"NAME" help:"Give a visitor one place on this domain and all names below it. Repeatable. Default: the host, without www."`
+	Idle           time.Duration `group:"Visitors" default:"5m" placeholder:"D" help:"Free the place of a visitor who makes no request for this long (5m)."`
+	Slow           time.Duration `group:"Visitors" default:"2s" placeholder:"D" help:"A response that takes this long to begin counts as slow, for the automatic pace (2s)."`
+	FailOpen       bool          `group:"Visitors" help:"Let new visitors in while Usher is unavailable. Default: they get a 503."`
+	PassPreflights bool          `group:"Visitors" help:"With --forward-auth: pass every CORS preflight, also to a full room. Only for a site that never responds to OPTIONS with a page."`
+	SecretFile     string        `group:"Visitors" placeholder:"FILE" help:"File with the secret that signs the cookies, for gates with different keys. Default: derived from the key."`
 
 	Data      string `group:"Embedded node" placeholder:"DIR" help:"Directory for the embedded node and for certificates (usher-protect)."`
 	nodeFlags `group:"Embedded node"`
@@ -200,7 +201,7 @@ func leadsTo(site *url.URL, listener net.Listener) bool {
 var loopback = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8"), netip.MustParsePrefix("::1/128")}
 
 func (c *Cmd) gateConfig(log *slog.Logger) (config gate.Config, err error) {
-	config = gate.Config{Guard: c.Guard, Except: c.Except, Done: c.Done, LongPoll: c.LongPoll, Domains: c.Domain, Idle: c.Idle, Slow: c.Slow, FailOpen: c.FailOpen, Logger: log}
+	config = gate.Config{Guard: c.Guard, Except: c.Except, Done: c.Done, LongPoll: c.LongPoll, Domains: c.Domain, Idle: c.Idle, Slow: c.Slow, FailOpen: c.FailOpen, PassPreflights: c.PassPreflights, Logger: log}
 	config.TrustedProxies, err = c.Proxies()
 	if err != nil {
 		return config, err
