@@ -28,7 +28,8 @@ const (
 )
 
 // ForwardAuth returns a handler for a proxy that asks before each request whether to forward it on. The proxy must also route the paths
-// below [Prefix] to it. The handler does not see the site's responses, so it reports no health.
+// below [Prefix] to it. The handler does not see the site's responses, so it reports no health. Nor does it see
+// the fields of forms.
 func (g *Gate) ForwardAuth() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "no-store")
@@ -115,8 +116,14 @@ func (g *Gate) authorize(w http.ResponseWriter, r *http.Request) bool {
 	if kind.done && g.sessions.isJustDone(p) {
 		return true // nginx asks about the same request again after an internal redirect
 	}
+	if kind.guarded && isPreflight(r) {
+		return g.mayForwardPreflight(r)
+	}
 	if !g.letPass(r, kind, p) {
 		return false
+	}
+	if kind.guarded && p != nil {
+		g.lastSeen.renew(g.browserOf(r))
 	}
 	if kind.done && isVisit(r) {
 		g.Done(w, r)

@@ -11,7 +11,7 @@ import (
 )
 
 // These functions tell from a request's headers who has made it, and why. Browsers send the Sec-Fetch headers only over HTTPS and to
-// localhost. Any other client can send what it likes, so no result opens a room that is full, except for a preflight.
+// localhost. Any other client can send what it likes, so no result opens a room that is full. For preflights, see preflight.go.
 
 func isRead(r *http.Request) bool { return r.Method == http.MethodGet || r.Method == http.MethodHead }
 
@@ -94,8 +94,8 @@ func isBrowser(r *http.Request) bool {
 	return r.Header["Sec-Fetch-Mode"] != nil || r.Header["Upgrade-Insecure-Requests"] != nil
 }
 
-// isPreflight reports whether a request asks for a CORS permission. Browsers send those without credentials or a body, so the gate cannot
-// tell whose they are. A site that treats OPTIONS like GET would still see a visitor without a session.
+// isPreflight reports whether a request asks for a CORS permission. Browsers send those without credentials or a body, so a site that
+// treats OPTIONS like GET sees a visitor without a session.
 func isPreflight(r *http.Request) bool {
 	h := r.Header
 	asks := r.Method == http.MethodOptions && h.Get("Origin") != "" && h.Get("Access-Control-Request-Method") != ""

@@ -46,6 +46,9 @@ type Config struct {
 	Slow time.Duration
 	// FailOpen lets new visitors in while Usher is unavailable. Without it, they get a 503. Visitors who are inside stay in either case.
 	FailOpen bool
+	// PassPreflights makes forward auth approve every CORS preflight, for a site that never responds to OPTIONS with a page. Without it,
+	// a full room approves only those from the address and browser of a visitor who is inside.
+	PassPreflights bool
 	// TrustedProxies are the networks whose X-Forwarded-For header tells the visitor's address.
 	TrustedProxies []netip.Prefix
 

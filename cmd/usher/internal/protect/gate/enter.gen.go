@@ -3,6 +3,7 @@
 package gate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -13,7 +14,7 @@ import (
 
 // A visitor without a permit is redirected to the entrance, /.usher/enter, whose URL carries the target: the path and query that
 // they asked for. There the gate joins the queue for them. If the turn comes at once, they get a permit and return to the target.
-// Otherwise they wait on Usher's queue page, which sends them back to the entrance with an admission token.
+// Otherwise they wait on Usher's queue page, which sends them back to the entrance at their turn.
 
 // Parameters of the entrance's URL.
 const (
@@ -22,7 +23,7 @@ const (
 	// ticketMark is a hash of the ticket that the gate has given to the queue page.
 	ticketMark = "for"
 
-	// The queue page adds these at the visitor's turn.
+	// The queue page adds these at the visitor's turn. It has the token only of a ticket that it has got by itself.
 	tokenParam  = "usher_token"
 	ticketParam = "usher_ticket"
 )
@@ -129,6 +130,7 @@ func (g *Gate) enterVisitor(w http.ResponseWriter, r *http.Request, v visitor, t
 	switch {
 	case p != nil:
 		g.issue(w, r, p)
+		g.lastSeen.renew(g.browserOf(r))
 		isNewTurn := g.sessions.add(p)
 		if isNewTurn && !isHTTPS(r) {
 			g.returns.entered.renew(g.browserOf(r))
@@ -152,7 +154,7 @@ func (g *Gate) enterVisitor(w http.ResponseWriter, r *http.Request, v visitor, t
 // isFromSite reports whether turnAway has sent a request to the entrance, and not the queue page.
 func isFromSite(r *http.Request) bool {
 	query := r.URL.Query()
-	return query.Has(cookieSent) && !query.Has(tokenParam)
+	return query.Has(cookieSent) && !query.Has(tokenParam) && !query.Has(ticketParam)
 }
 
 // returnURL is absolute if the queue page has another origin.
@@ -184,7 +186,7 @@ func (g *Gate) takeTurn(r *http.Request, v visitor, returnURL string) (p *permit
 
 	// Starting a session binds the admission to this browser. Unless the token is a guest's, Usher also checks its holder.
 	query := r.URL.Query()
-	token := query.Get(tokenParam)
+	token := cmp.Or(query.Get(tokenParam), g.tokenOfOwnTicket(ctx, query))
 	if token != "" && len(token) <= maxToken {
 		claim := admission{Token: token, Session: holder}
 		if !isGuestsTurn(query) {
@@ -201,6 +203,17 @@ func (g *Gate) takeTurn(r *http.Request, v visitor, returnURL string) (p *permit
 		}
 	}
 	return g.joinQueue(r, holder, returnURL)
+}
+
+// tokenOfOwnTicket fetches the admission token for a ticket that the gate has given to the queue page, and returns "" if there is none.
+// Joining again would find it too, but counts against the limit of joins.
+func (g *Gate) tokenOfOwnTicket(ctx context.Context, query url.Values) string {
+	ticket := query.Get(ticketParam)
+	if query.Has(tokenParam) || len(ticket) > maxToken || query.Get(ticketMark) != markOf(ticket) {
+		return ""
+	}
+	at, _ := g.usher.position(ctx, ticket) // after an error, the visitor joins
+	return at.Token
 }
 
 func (g *Gate) joinQueue(r *http.Request, holder, returnURL string) (p *permit, ticket string, err error) {

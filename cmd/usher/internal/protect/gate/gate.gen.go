@@ -27,11 +27,12 @@ type Gate struct {
 	room      *roomCache
 	returns   *returns
 	health    *health
+	lastSeen  *recent       // the latest request of a visitor who is inside, by browserOf; for the preflights of forward auth
 	polling   chan struct{} // has an element for each visitor in awaitTurn
 
-	proxyWarning sync.Once
-	stop         context.CancelFunc
-	background   sync.WaitGroup
+	proxyWarning, preflightWarning sync.Once
+	stop                           context.CancelFunc
+	background                     sync.WaitGroup
 }
 
 // New returns a gate, which must be closed. It does not call Usher. The error names an invalid field of the configuration.
@@ -57,6 +58,7 @@ func New(config Config) (*Gate, error) {
 		returns:   newReturns(config.Idle),
 		sessions:  newSessions(usher, config.Idle),
 		health:    &health{usher: usher, threshold: config.Slow, slow: map[string]int{}, waiting: map[*probe]struct{}{}},
+		lastSeen:  newRecent(),
 		polling:   make(chan struct{}, maxPolling),
 		stop:      stop,
 	}
@@ -83,7 +85,7 @@ func (g *Gate) every(ctx context.Context, interval time.Duration, job func(conte
 
 func (g *Gate) prune(context.Context) {
 	g.sessions.prune()
-	for _, records := range []*recent{g.sessions.done, g.sessions.idle, g.sessions.refused, g.returns.begun, g.returns.arrived, g.returns.entered} {
+	for _, records := range []*recent{g.sessions.done, g.sessions.idle, g.sessions.refused, g.returns.begun, g.returns.arrived, g.returns.entered, g.lastSeen} {
 		records.prune()
 	}
 }
@@ -107,6 +109,10 @@ func (g *Gate) Wrap(site http.Handler) http.Handler {
 			return
 		}
 		kind := g.paths.classify(r.URL)
+		body := formOf(r)
+		if !kind.guarded && body != nil {
+			kind.guarded = g.paths.guardsForm(r.URL, body)
+		}
 		p := g.permitOf(r)
 		if !g.letPass(r, kind, p) {
 			discardUpload(r)
@@ -115,13 +121,18 @@ func (g *Gate) Wrap(site http.Handler) http.Handler {
 		}
 
 		forSite := withoutCookies(r)
+		body.restore(forSite)
 		defer func() {
 			r.MultipartForm = forSite.MultipartForm // net/http removes the temporary files of its own request only
 			r.Pattern = forSite.Pattern             // for the logs and metrics of outer middleware
 		}()
+		if kind.guarded && isPreflight(r) {
+			servePreflight(w, forSite, site)
+			return
+		}
 
 		// A page can have a hundred resources, whose fast responses would hide that every page is slow.
-		measured := kind.measured && !isStaticFile(r) && !isPreflight(r)
+		measured := kind.measured && !isStaticFile(r)
 		endsTurn := kind.done && isVisit(r)
 		if !measured && !endsTurn {
 			site.ServeHTTP(w, forSite)

@@ -64,16 +64,35 @@ func (p *paths) classify(u *url.URL) pathKind {
 func (p *paths) guards(u *url.URL, q *query) bool {
 	folded := foldCase(u.Path)
 	for _, guard := range p.guard {
-		if !guard.mayMatch(folded, q) {
-			continue
-		}
-		isExcepted := slices.ContainsFunc(p.except, func(exception route) bool { return exception.narrows(guard) && exception.matches(u.Path, q) })
-		isGuardOfAll := guard.path == ""
-		if !isExcepted && !(isGuardOfAll && isWellKnown(u)) {
+		if guard.mayMatch(folded, q) && !p.excepts(guard, u, q) {
 			return true
 		}
 	}
 	return false
+}
+
+// guardsForm reports whether a form may lead a URL that is open to a guarded route.
+func (p *paths) guardsForm(u *url.URL, f *form) bool {
+	folded := foldCase(u.Path)
+	inURL := &query{raw: u.RawQuery}
+	withForm := &query{raw: u.RawQuery, form: f}
+	for _, guard := range p.guard {
+		// A webhook's field may have the name of a guard's parameter by chance, so an exception of its path must be enough.
+		opensPath := func(exception route) bool {
+			return len(exception.query) == 0 && len(exception.path) >= len(guard.path) && isBelow(u.Path, exception.path)
+		}
+		applies := guard.mayMatch(folded, inURL) || !slices.ContainsFunc(p.except, opensPath) && guard.mayMatch(folded, withForm)
+		if applies && !p.excepts(guard, u, withForm) {
+			return true
+		}
+	}
+	return false
+}
+
+func (p *paths) excepts(guard route, u *url.URL, q *query) bool {
+	isExcepted := slices.ContainsFunc(p.except, func(exception route) bool { return exception.narrows(guard) && exception.matches(u.Path, q) })
+	isGuardOfAll := guard.path == ""
+	return isExcepted || isGuardOfAll && isWellKnown(u)
 }
 
 func anyMatches(routes []route, path string, q *query) bool {

@@ -15,26 +15,34 @@ const maxParameters = 100
 // parameter is decoded. In a route, the value "" stands for any.
 type parameter struct{ name, value string }
 
+// unknownValue may be any value to mayBeValue, and is surely none.
+const unknownValue = "%\x00"
+
+// query holds the parameters of a URL, or the fields of a form.
 type query struct {
 	raw           string
+	form          *form // of the request whose URL has this query; nil if it has none, or is left out
 	parsed        bool
-	tooLong       bool
+	unknown       bool        // it may have any parameter
 	plain, either []parameter // split at & alone, and at ; too, as some sites do
 }
 
 func (q *query) parse() {
-	if q.parsed {
+	if !q.parsed {
+		q.parsed = true
+		q.split(q.raw, maxParameters)
+	}
+}
+
+func (q *query) split(raw string, limit int) {
+	q.unknown = strings.Count(raw, "&")+strings.Count(raw, ";") >= limit
+	if q.unknown {
 		return
 	}
-	q.parsed = true
-	q.tooLong = strings.Count(q.raw, "&")+strings.Count(q.raw, ";") >= maxParameters
-	if q.tooLong {
-		return
-	}
-	q.plain = parametersOf(q.raw, "&")
+	q.plain = slices.Clip(parametersOf(raw, "&"))
 	q.either = q.plain
-	if strings.Contains(q.raw, ";") {
-		q.either = parametersOf(q.raw, "&;")
+	if strings.Contains(raw, ";") {
+		q.either = parametersOf(raw, "&;")
 	}
 }
 
@@ -65,9 +73,14 @@ func unescapeLeniently(text string) string {
 
 // mayHave reports whether some site could find the wanted parameter. Sites take the first or the last of several values.
 func (q *query) mayHave(wanted parameter) bool {
-	q.parse()
 	mayBeWanted := func(p parameter) bool { return mayBeNamed(p.name, wanted.name) && mayBeValue(p.value, wanted.value) }
-	return q.tooLong || slices.ContainsFunc(q.plain, mayBeWanted) || len(q.either) != len(q.plain) && slices.ContainsFunc(q.either, mayBeWanted)
+	return q.mayHaveAny(mayBeWanted) || q.form != nil && q.form.fields().mayHaveAny(mayBeWanted)
+}
+
+// mayHaveAny does not look at q.form.
+func (q *query) mayHaveAny(matches func(parameter) bool) bool {
+	q.parse()
+	return q.unknown || slices.ContainsFunc(q.plain, matches) || len(q.either) != len(q.plain) && slices.ContainsFunc(q.either, matches)
 }
 
 // mayBeNamed also accepts name[] and name[key], and a name that ends at a NUL.
@@ -114,6 +127,12 @@ func (q *query) surelyHas(wanted parameter) bool {
 	}
 	found := namesakes[0]
 	if !slices.Contains(q.plain, found) { // it is there only for sites that split at semicolons
+		return false
+	}
+	mayOverride := func(p parameter) bool {
+		return mayBeNamed(p.name, wanted.name) && (p != found || p.value == unknownValue)
+	}
+	if q.form != nil && q.form.fields().mayHaveAny(mayOverride) {
 		return false
 	}
 	switch {

@@ -54,6 +54,9 @@ func requireAdmission(w http.ResponseWriter, r *http.Request, target string) {
 	w.Header().Set("Content-Type", "application/problem+json")
 	w.WriteHeader(notAdmitted.status)
 	problem := map[string]any{"status": notAdmitted.status, "code": "admission_required", "title": notAdmitted.title, "queue_url": address}
+	if isPreflight(r) {
+		problem["detail"] = preflightRefused
+	}
 	_ = json.NewEncoder(w).Encode(problem) // fails only if the client is gone
 }
 
