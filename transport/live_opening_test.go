@@ -37,11 +37,12 @@ func TestAWebsocketOpensInOneStep(t *testing.T) {
 			lost.rejected(2, "unknown_ticket")
 			lost.response(3, "settings")
 
-			c := h.openPage(n.buyer("ann"), "ann", tickets[i])
-			c.response(1, "caller").field("holder_id", "ann")
+			holder := []string{"h0", "h1"}[i]
+			c := h.openPage(n.buyer(holder), holder, tickets[i])
+			c.response(1, "caller").field("holder_id", holder)
 			c.response(2, "queue").field("position", 1)
 			c.response(3, "settings").field("event_id", testEventID)
-			c.skipTo("id", 4).field("holder.holder_id", "ann")
+			c.skipTo("id", 4).field("holder.holder_id", holder)
 			n.admitNext()
 			c.skipTo("queue.state", "admitted").present("queue.admission_token")
 		}
