@@ -128,6 +128,27 @@ func TestRequestsAreServedByNightAndCategory(t *testing.T) {
 	}
 }
 
+func TestCurrencyStaysWhileAMaxPriceWaits(t *testing.T) {
+	h := newAskingHouse(t, 2, nil)
+	toYen := func(event string) error {
+		return errOf(h.e.ChangeEvent(t.Context(), engine.EventChange{EventID: event, Change: func(s *engine.EventSpec) error {
+			s.Prices = map[string]engine.Money{"stalls": {Amount: 8000, Currency: "JPY"}, "circle": {Amount: 3000, Currency: "JPY"}}
+			return nil
+		}}))
+	}
+	ada := h.ask("ada", &engine.SeatRequest{Quantity: 2, MaxPrice: new(euros(2500))}, h.nights[0])
+	h.ask("bob", seatsIn(2))
+	wantInvalid(t, "Ada's night", toYen(h.nights[0]), "prices")
+	if err := toYen(h.nights[1]); err != nil {
+		t.Errorf("the other night: %v", err)
+	}
+
+	must(h.e.SetRequest(t.Context(), engine.RequestChange{Ticket: ada.Ticket}))(t)
+	if err := toYen(h.nights[0]); err != nil {
+		t.Errorf("after Ada has withdrawn her request: %v", err)
+	}
+}
+
 func TestRequestsThatAreRejected(t *testing.T) {
 	h := newAskingHouse(t, 1, func(_ int, s *engine.EventSpec) {
 		s.Limits = &engine.Limits{PerHolder: 6}

@@ -28,6 +28,24 @@ func (r *Room) RequestedAhead(position uint32) (sum uint32) {
 	return sum
 }
 
+// HasMaxPrice reports whether a buyer waits for an event with a request that has a MaxPrice. It scans the tickets. Read-only.
+func (rs *Rooms) HasMaxPrice(event uint32) bool {
+	for _, no := range rs.Family(event) {
+		r := rs.list[no]
+		if r == nil || !r.takesRequests { // nobody waits in an archived room
+			continue
+		}
+		night := uint64(1) << slices.Index(r.events, event)
+		for n := range r.kept() {
+			state := r.ticket(n).current()
+			if state.live() && !state.isInside() && r.wanted(n).within(night) && new(r.request(n)).Unpack().HasMaxPrice {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // demand counts the requests in the lobby and in line. Snapshots leave it out.
 type demand struct {
 	requests uint32

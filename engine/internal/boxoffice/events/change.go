@@ -18,6 +18,7 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/waitroom"
 )
 
 type Change struct {
@@ -213,5 +214,18 @@ func checkCurrency(ctx context.Context, ref *catalog.Event, currency string) err
 	if err == nil && inUse != "" && inUse != currency {
 		err = input.Invalid("prices", "cannot be in %s while the event has holds or bookings in %s", currency, inUse)
 	}
-	return cmp.Or(err, txn.Local(ctx, ref, func(v txn.View) error { return vouchers.CheckCurrency(v, currency) }))
+	return cmp.Or(err, checkMaxPrices(ref, currency), txn.Local(ctx, ref, func(v txn.View) error { return vouchers.CheckCurrency(v, currency) }))
+}
+
+// checkMaxPrices rejects a new currency while a request in the waiting room has a price limit, which is stored without its currency.
+func checkMaxPrices(ref *catalog.Event, currency string) error {
+	if ref.Settings.WaitingRoom == nil || ref.Prices.Currency == "" {
+		return nil
+	}
+	found := false
+	err := ref.Replicas.Reader(ref.Group).ViewRooms(func(rs *waitroom.Rooms) { found = rs.HasMaxPrice(ref.No) })
+	if err == nil && found {
+		err = input.Invalid("prices", "cannot be in %s while buyers wait with a max_price in %s: create another event for that currency", currency, ref.Prices.Currency)
+	}
+	return err
 }
