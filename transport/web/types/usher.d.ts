@@ -7052,7 +7052,7 @@ export interface operations {
 				after?: string;
 				/** The page ends with the booking that reaches this many tickets. */
 				limit?: number;
-				/** Returns one page with the bookings whose buyer or attendee has each of these words in their name. A multi-event booking is not found if its first event is in another group. Not with `after`. */
+				/** Returns one page with the bookings whose buyer or attendee has each of these words in their name. Not with `after`. */
 				name?: string;
 				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
