@@ -105,7 +105,7 @@ func TestCrashes(t *testing.T) {
 		{"paid orders are refunded", "recovery.go", "func (s *shop) keepInStep(ctx context.Context) {",
 			"func (s *shop) keepInStep(ctx context.Context) { s.db.Exec(`UPDATE orders SET state = 'refunding' WHERE state = 'paid'`)",
 			"sale/after confirm", goodsWithoutPayment},
-		{"the feed skips paid orders", "recovery.go", "('paid', 'confirmed')", "('confirmed')", "cancelled/after confirm", paidWithoutGoods},
+		{"the feed skips paid orders", "recovery.go", "('paid', 'confirmed', ", "('confirmed', ", "cancelled/after confirm", paidWithoutGoods},
 	} {
 		t.Run("mutant/"+m.name, func(t *testing.T) {
 			t.Parallel()

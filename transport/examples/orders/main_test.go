@@ -107,12 +107,15 @@ func serve(t *testing.T, binary string, args ...string) (url string, kill func()
 	return "", nil
 }
 
-func startUsher(t *testing.T) (url string) {
-	binary := *usherBinary
-	if binary == "" {
-		binary = build(t, "../../../cmd/usher")
+func usherCommand(t *testing.T) string {
+	if *usherBinary != "" {
+		return *usherBinary
 	}
-	url, _ = serve(t, binary, "serve", "--data", t.TempDir(), "--groups", "1", "--admin-listen", "127.0.0.1:0", "--log-level", "error")
+	return build(t, "../../../cmd/usher")
+}
+
+func startUsher(t *testing.T) (url string) {
+	url, _ = serve(t, usherCommand(t), "serve", "--data", t.TempDir(), "--groups", "1", "--admin-listen", "127.0.0.1:0", "--log-level", "error")
 	return url
 }
 

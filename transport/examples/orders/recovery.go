@@ -23,7 +23,7 @@ func (s *shop) keepInStep(ctx context.Context) {
 
 // finishAll finishes the orders that a crash or an error has interrupted.
 func (s *shop) finishAll(ctx context.Context) error {
-	ids, err := s.selectIDs(ctx, `SELECT id FROM orders WHERE state IN ('new', 'held', 'paid', 'refunding') ORDER BY id`)
+	ids, err := s.selectIDs(ctx, `SELECT id FROM orders WHERE state IN ('new', 'held', 'paid', 'checking', 'refunding') ORDER BY id`)
 	for _, id := range ids {
 		if _, err := s.finish(ctx, id); err != nil {
 			log.Printf("order %s: %v", id, err)
@@ -35,13 +35,16 @@ func (s *shop) finishAll(ctx context.Context) error {
 // followFeed marks the orders whose bookings were cancelled for a refund.
 func (s *shop) followFeed(ctx context.Context) error {
 	// An order is still 'paid' if its confirmation has succeeded, but is not recorded yet.
-	const cancel = `UPDATE orders SET state = 'refunding' WHERE id = $1 AND state IN ('paid', 'confirmed')`
+	const cancel = `UPDATE orders SET state = 'refunding' WHERE id = $1 AND state IN ('paid', 'confirmed', 'checking')`
 	for {
 		var after string
 		if err := s.db.QueryRowContext(ctx, `SELECT next FROM feed`).Scan(&after); err != nil {
 			return err
 		}
 		page, err := s.usher.Feed(ctx, client.FeedParams{After: after})
+		if client.Code(err) == "feed_reset" {
+			return s.startOver(ctx)
+		}
 		if err != nil {
 			return err
 		}
@@ -59,6 +62,20 @@ func (s *shop) followFeed(ctx context.Context) error {
 			return err
 		}
 	}
+}
+
+// startOver handles a restore of Usher from a backup, which may have lost any sale or cancellation.
+func (s *shop) startOver(ctx context.Context) error {
+	for _, statement := range []string{
+		`UPDATE orders SET state = 'checking' WHERE state = 'confirmed'`,
+		`UPDATE orders SET state = 'refunding' WHERE state = 'refunded' AND booking_id <> ''`,
+		`UPDATE feed SET next = ''`, // last, so that a crash repeats the others
+	} {
+		if _, err := s.db.ExecContext(ctx, statement); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (s *shop) selectIDs(ctx context.Context, query string) (ids []string, err error) {

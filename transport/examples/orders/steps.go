@@ -29,9 +29,10 @@ func (s *shop) finish(ctx context.Context, id string) (string, error) {
 			next, err = s.charge(ctx, &o)
 		case "paid":
 			next, err = s.confirm(ctx, &o)
+		case "checking":
+			next, err = s.check(ctx, &o)
 		case "refunding":
-			next = "refunded"
-			err = s.provider.refund(ctx, id)
+			next, err = s.refund(ctx, &o)
 		default:
 			return o.state, nil
 		}
@@ -88,4 +89,23 @@ func refused(err error) bool {
 		return false
 	}
 	return e.Status == 400 || e.Status == 404 || e.Status == 409 || e.Status == 410
+}
+
+// check sends an order whose booking a restore has lost back to its confirmation, which books it again or is refused.
+func (s *shop) check(ctx context.Context, o *order) (next string, err error) {
+	_, err = s.usher.Booking(ctx, o.bookingID)
+	if refused(err) {
+		return "paid", nil
+	}
+	return "confirmed", err
+}
+
+// refund cancels the booking first, because a restore may have undone its cancellation.
+func (s *shop) refund(ctx context.Context, o *order) (next string, err error) {
+	if o.bookingID != "" {
+		if _, err := s.usher.CancelAll(ctx, o.bookingID); err != nil && !refused(err) {
+			return "", err
+		}
+	}
+	return "refunded", s.provider.refund(ctx, o.id)
 }

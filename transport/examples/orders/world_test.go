@@ -83,7 +83,7 @@ func (w *world) sellOut() {
 	must(w.usher.Confirm(w.t.Context(), hold.HoldID, client.ConfirmRequest{Reference: rival}))
 }
 
-// cancel cancels the only booking, as staff would.
+// cancel cancels a booking, as staff would.
 func (w *world) cancel() { must(w.usher.CancelAll(w.t.Context(), w.bookings()[0].BookingID)) }
 
 func (w *world) bookings() []client.Booking {
