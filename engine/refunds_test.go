@@ -14,6 +14,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/boxoffice"
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/payment"
@@ -350,4 +351,34 @@ func TestRefundIsPaidOutOnce(t *testing.T) {
 	must(boxoffice.Of(e).PayOut(t.Context(), boxoffice.PayoutRequest{BookingID: b.BookingID, Amount: new(euros(5000))}))(t)
 	must(e.Admin().EndPayment(t.Context(), engine.EndPaymentRequest{CheckoutID: b.HoldID, By: "ann", Reason: "paid in cash"}))(t)
 	noError(t, enginetest.Check(e))
+}
+
+// The tickets of a change are in one command, with their types.
+func TestChangeThatIsTooLargeForTheLog(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	e := start(t, engine.Config{Groups: 1})
+	putChart(t, e, "field", enginetest.Chart(enginetest.Layout{Areas: []chart.Area{{AreaID: "lawn", Name: "Lawn", Category: "standing", Capacity: 1000}}}))
+	prices := map[string]engine.Money{"standing": euros(100)}
+	oldType := strings.Repeat("a", 64)
+	newType := strings.Repeat("b", 64)
+	event := must(e.CreateEvent(ctx, engine.EventSpec{
+		VenueID: "field", EventDate: "2099-01-01", ChartID: "field", Prices: prices, TicketTypes: map[string]map[string]engine.Money{oldType: prices, newType: prices},
+	}))(t)
+	b := book(t, e, must(e.Hold(ctx, engine.HoldRequest{
+		EventID: event.EventID, HolderID: "ada", Areas: []engine.AreaRequest{{AreaID: "lawn", Quantity: 1000}},
+		Tickets: []engine.TicketRequest{{Type: oldType, AreaID: "lawn", Count: 1000}},
+	}))(t))
+	retype := func(tickets []engine.Ticket) error {
+		r := engine.MoveRequest{BookingID: b.BookingID, TicketTypes: map[string]string{}}
+		for _, ticket := range tickets {
+			r.TicketTypes[ticket.TicketID] = newType
+		}
+		_, err := e.MoveBooking(ctx, r)
+		return err
+	}
+	wantInvalid(t, "all tickets at once", retype(b.Tickets), "request")
+	for some := range slices.Chunk(b.Tickets, 100) {
+		noError(t, retype(some))
+	}
 }

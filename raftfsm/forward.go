@@ -17,7 +17,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/telemetry"
 	"github.com/usherhq/usher/raftfsm/wire"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/inventory"
 )
 
 // Propose runs a request through a group's log: here if this node leads the group, and otherwise by one hop to the leader. With a
@@ -38,7 +37,7 @@ func (n *Node) Propose(ctx context.Context, group int, r *propose.Request) error
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrNotLeader}
 	}
 	if isWellFormed := r.Prepare(); !isWellFormed {
-		r.Result = command.Refusal(g.Now(), inventory.ErrBadRequest)
+		r.Result = r.Unfit(g.Now())
 		return nil
 	}
 

@@ -1,6 +1,11 @@
 package command
 
-import "github.com/usherhq/usher/shard"
+import (
+	"fmt"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
 
 // Buffer is an Envelope with built-in memory for the most frequent commands. Cmd may point into the Buffer, so copy only the
 // Envelope, never the Buffer.
@@ -58,6 +63,17 @@ func (b *Buffer) Prepare() bool {
 		b.encoded = append(b.encoded, buf...)
 	}
 	return ok
+}
+
+// ErrTooLarge refuses a command whose lists are each within their limits, but too long together.
+var ErrTooLarge = fmt.Errorf("%w: the command is too large for the log", inventory.ErrBadRequest)
+
+// Unfit returns the result of a command that Prepare has refused.
+func (b *Buffer) Unfit(now int64) Result {
+	if len(AppendCommand(nil, &b.Envelope)) > maxTerms { // the lowest limit of a command's size
+		return Refusal(now, ErrTooLarge)
+	}
+	return Refusal(now, inventory.ErrBadRequest)
 }
 
 // AppendTo appends the command to buf. Prepare must have accepted it, and it must not have changed since.

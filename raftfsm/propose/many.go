@@ -5,9 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/outcome"
-	"github.com/usherhq/usher/shard/inventory"
 )
 
 // ProposeMany queues the requests of a batch, and does not wait for their results. The caller must call Batch.Await.
@@ -24,7 +22,7 @@ func (p *Proposer) ProposeMany(b *Batch) {
 			queue = append(queue, r)
 			continue
 		}
-		r.Result = command.Refusal(p.clock.Now(), inventory.ErrBadRequest)
+		r.Result = r.Unfit(p.clock.Now())
 		r.finishUnqueued(nil) // a refusal is a result, and not an error
 	}
 	if len(queue) == 0 {

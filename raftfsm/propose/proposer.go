@@ -4,9 +4,7 @@ import (
 	"context"
 	"runtime"
 
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/outcome"
-	"github.com/usherhq/usher/shard/inventory"
 )
 
 // Each entry costs a disk write on every replica, so callers share entries. They queue their requests and sleep, and run builds
@@ -25,7 +23,7 @@ func (p *Proposer) Propose(ctx context.Context, r *Request) error {
 		return notApplied(err)
 	}
 	if fitsLog := r.Prepare(); !fitsLog {
-		r.Result = command.Refusal(p.clock.Now(), inventory.ErrBadRequest)
+		r.Result = r.Unfit(p.clock.Now())
 		return nil
 	}
 	if err := ctx.Err(); err != nil {

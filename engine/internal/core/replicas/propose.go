@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/internal/auditlog"
 	"github.com/usherhq/usher/internal/timing"
 	"github.com/usherhq/usher/raftfsm"
@@ -60,8 +61,13 @@ func takeResult(r *propose.Request) command.Result {
 	res := r.Result
 	res.Conflicts = append([]inventory.Conflict(nil), res.Conflicts...)
 	r.Free()
+	if res.Err == command.ErrTooLarge {
+		res.Err = errTooLarge
+	}
 	return res
 }
+
+var errTooLarge = &invalid.FieldError{Field: "request", Problem: "changes too much for one entry of the log: send it in parts, each for fewer tickets, nights or payments"}
 
 // Decide is Propose without copying the result. The result is in the returned request, which may differ from r, and which the
 // caller must free.
