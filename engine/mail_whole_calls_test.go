@@ -46,9 +46,16 @@ func TestEachReissueIsMailedOnceEvenPastTheDailyLimit(t *testing.T) {
 		r.wantValidTickets(b.BookingID)
 	}
 
-	// The limit still holds for other changes.
+	// The limit still holds for other changes, once the buyer has been referred to the link.
 	ticket := must(r.e.BookingByID(t.Context(), b.BookingID))(t).Tickets[0]
-	must(r.e.ChangeBooking(t.Context(), engine.BookingChange{BookingID: b.BookingID, Names: map[string]string{ticket.TicketID: "Ada"}}))(t)
+	rename := func(name string) {
+		must(r.e.ChangeBooking(t.Context(), engine.BookingChange{BookingID: b.BookingID, Names: map[string]string{ticket.TicketID: name}}))(t)
+	}
+	rename("Ada")
+	if !r.want("ada order_changed 3")[0].LinkOnly {
+		t.Error("the message shows the tickets")
+	}
+	rename("Ada Lee")
 	r.want()
 	r.wantFailed(1)
 }

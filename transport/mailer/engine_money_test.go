@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/engine/payment"
 )
 
@@ -273,5 +274,47 @@ func TestAmountsAddUpInEveryLanguage(t *testing.T) {
 				wantAmounts()
 			}
 		})
+	}
+}
+
+// Once a booking's mail is deferred for the day, the last message must not have tickets, since the next change ends them.
+func TestLastMessageOfTheDayHasNoTickets(t *testing.T) {
+	n := openInn(t, 1)
+	id, last := n.sell(n.night(1, "A-1"), "cash")
+	seats := []string{"A-1", "A-2"}
+	moveUntilSilence := func() {
+		for i := 0; ; i++ {
+			must(n.e.MoveBooking(t.Context(), engine.MoveRequest{BookingID: id, Seats: map[string]string{seats[0]: seats[1]}}))
+			slices.Reverse(seats)
+			messages := n.unread()
+			if len(messages) == 0 {
+				return
+			}
+			if i == 12 {
+				t.Fatal("the mail does not stop")
+			}
+			last = messages[0]
+		}
+	}
+	wantOnlyTheLink := func() {
+		t.Helper()
+		n.wantNone(last, "tkt_", "These are your current tickets", "QR code")
+		if !strings.Contains(last.text, "Show my tickets") {
+			t.Errorf("there is no link in:\n%s", last.text)
+		}
+	}
+	moveUntilSilence()
+	wantOnlyTheLink()
+
+	// Staff can still send the tickets, and these end with the next change too.
+	must(n.office.ResendMail(t.Context(), mail.Resend{BookingID: id}))
+	last = n.unread()[0]
+	moveUntilSilence()
+	wantOnlyTheLink()
+
+	n.clock.Advance(26 * time.Hour)
+	current := must(n.e.BookingByID(t.Context(), id)).Tickets[0].TicketID
+	if next := n.next("Your booking has changed"); !strings.Contains(next.text, current) {
+		t.Errorf("the next day's message lacks %s:\n%s", current, next.text)
 	}
 }

@@ -59,7 +59,7 @@ tags:
     | It rejects one message with 4xx | The message is dead-lettered as `deferred`, and retried with a backoff of up to an hour. Others do not wait |
     | It rejects one message with 5xx | The message is dead-lettered as `rejected`, for 7 days. Any change of its booking tries it again |
     | A group has 1,000 dead letters | The venue that has the most loses one: first those that were rejected or deferred for over a day, then offers, turns and renewals, and paid tickets last. A booking's log still shows the message. Paid tickets that were deferred for less than a day are never dropped: if the venue has only those, later failures are retried without being listed. New mail does not wait |
-    | A booking has had 12 messages within a day | Further `order_changed` messages are deferred, unless staff send one or reissue tickets. The link in the last message still leads to the valid tickets |
+    | A booking has had 11 messages within a day | The next `order_changed` has no tickets, and refers the buyer to the link, which always has the valid ones. Further ones are deferred, unless staff send one or reissue tickets |
     | A reissue or a change of a series has reached only some of a booking's events | The booking's mail waits until the call ends, even with an error, or for a minute at most. After a second of that it is `deferred` |
     | A leader fails | No message is lost. One that the mail server has accepted just before can be sent twice, with the same `Message-ID`. Amazon SES replaces that header, so its recipients see both copies. In a ballot or a renewal, that can be about 20 messages, or all of a venue's since one that was deferred behind a backlog |
     | A backup is restored | Only what was still queued in the backup is sent |

@@ -26,13 +26,17 @@ import (
 // baseline is the kind of a log entry without a message. The buyer of an imported booking gets mail only about later changes.
 const baseline mail.Kind = ""
 
+// linkOnly is how a log stores a mail.OrderChanged that is mail.Message.LinkOnly.
+const linkOnly mail.Kind = "link_only"
+
 // loggedKinds lists the kinds by their numbers in mail logs, which must never change.
-var loggedKinds = []mail.Kind{baseline, mail.Tickets, mail.OrderChanged, mail.OrderCancelled, mail.EventPostponed, mail.EventCancelled, mail.RefundChanged}
+var loggedKinds = []mail.Kind{baseline, mail.Tickets, mail.OrderChanged, mail.OrderCancelled, mail.EventPostponed, mail.EventCancelled, mail.RefundChanged, linkOnly}
 
 func kindNumber(k mail.Kind) uint8 { return uint8(slices.Index(loggedKinds, k)) }
 
 func kindOf(number uint8) mail.Kind {
-	if int(number) >= len(loggedKinds) { // of a newer release
+	isOfNewerRelease := int(number) >= len(loggedKinds)
+	if isOfNewerRelease || loggedKinds[number] == linkOnly {
 		return mail.OrderChanged
 	}
 	return loggedKinds[number]
@@ -239,11 +243,27 @@ func (b *booking) wasRejected() bool {
 	return last != nil && last.Content == b.content
 }
 
-// floods reports whether the mail log is full of messages from the last 24 hours. A buyer can return a ticket and take it back
-// without end, and may have typed a stranger's address. now is the Raft log's time, in unix ms.
+// floods reports whether this message would fill the mail log with messages from the last 24 hours. A buyer can return a ticket and
+// take it back without end, and may have typed a stranger's address. now is the Raft log's time, in unix ms.
 func (b *booking) floods(now int64) bool {
-	isFilledToday := len(b.log.Mails) == boxoffice.MaxMailLog && now-b.log.Mails[0].At < (24*time.Hour).Milliseconds()
-	return isFilledToday && !b.isFromStaff()
+	today := 0
+	for _, m := range b.log.Mails {
+		if now-m.At < (24 * time.Hour).Milliseconds() {
+			today++
+		}
+	}
+	return today+1 >= boxoffice.MaxMailLog && !b.isFromStaff()
+}
+
+// wasReferredToLink reports whether the buyer's last message about the tickets had only the link. Until then no change may be deferred,
+// or the buyer would be left with a message that presents ended tickets as current.
+func (b *booking) wasReferredToLink() bool {
+	for _, m := range slices.Backward(b.log.Mails) {
+		if m.Reply == accepted && kindOf(m.Kind) != mail.RefundChanged {
+			return m.Kind == kindNumber(linkOnly)
+		}
+	}
+	return false
 }
 
 // isFromStaff reports whether staff have asked for the message, or have reissued tickets since the last one. No limit may defer

@@ -136,6 +136,11 @@ func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, entry *webh
 	}
 	m := &mail.Message{ID: b.messageID(), Kind: kind, To: b.stored.Email, Name: b.stored.BuyerName, Language: b.stored.Language, Orders: []mail.Order{b.order}}
 	m.ZoneCorrected = kind == mail.Tickets && b.onlyZoneChanged()
+	m.LinkOnly = kind == mail.OrderChanged && b.floods(s.Catalog.Replicas.Reader(entry.Group).Now())
+	logAs := kind
+	if m.LinkOnly {
+		logAs = linkOnly
+	}
 	m.Orders[0].Link, err = s.Link(ctx, b.order.BookingID, b.linkSubject())
 	if err != nil {
 		return nil, err
@@ -146,14 +151,14 @@ func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, entry *webh
 	}
 
 	return &webhooks.Message{ID: entry.ID(), Type: string(kind), Event: ref.Event.ID, Booking: b.order.BookingID, SendMail: func(ctx context.Context) error {
-		if kind == mail.OrderChanged && b.floods(s.Catalog.Replicas.Reader(entry.Group).Now()) {
+		if m.LinkOnly && b.wasReferredToLink() {
 			return &mail.RejectedError{Code: smtpTryLater, Reason: "Usher defers it, because its booking has changed too often today"}
 		}
 		err := s.sendCounted(ctx, m, b.causedBy(kind))
 		if rejected, ok := errors.AsType[*mail.RejectedError](err); ok {
-			_ = s.note(ctx, b, kind, max(rejected.Code, 1)) // the dead letter records the rejection too
+			_ = s.note(ctx, b, logAs, max(rejected.Code, 1)) // the dead letter records the rejection too
 		} else if err == nil {
-			return s.note(ctx, b, kind, accepted)
+			return s.note(ctx, b, logAs, accepted)
 		}
 		return err
 	}}, nil

@@ -86,6 +86,8 @@ func (w *writer) write() error {
 	switch m := w.msg; {
 	case m.Kind == mail.RefundChanged && hasOrders(m):
 		w.refundChanged(&m.Orders[0])
+	case m.LinkOnly && isAboutOrder(m):
+		w.linkOnly(&m.Orders[0])
 	case isAboutOrder(m):
 		return w.order(&m.Orders[0])
 	case m.Kind == mail.OrderLinks && hasOrders(m):

@@ -76,6 +76,19 @@ func (w *writer) order(whole *mail.Order) error {
 
 // refundChanged is for an order whose money has moved, but whose tickets have not changed.
 func (w *writer) refundChanged(o *mail.Order) {
+	hasNoRefund := o.Amount != nil && o.Refunded == nil && o.Owed == nil
+	if hasNoRefund {
+		w.withoutTickets(o, w.texts.NewReceipt, w.texts.NewReceiptIntro)
+	} else {
+		w.withoutTickets(o, w.texts.RefundNews, w.texts.RefundNewsIntro)
+	}
+}
+
+// linkOnly is for an order whose tickets may change again without a message.
+func (w *writer) linkOnly(o *mail.Order) { w.withoutTickets(o, w.texts.Changed, w.texts.LinkOnlyIntro) }
+
+// withoutTickets writes a message with an order's money and its link.
+func (w *writer) withoutTickets(o *mail.Order, title, intro string) {
 	main := mainEvent(o)
 	card := eventCard{Name: topicOf(o), When: w.when(main)}
 	topic := card.Name
@@ -83,12 +96,7 @@ func (w *writer) refundChanged(o *mail.Order) {
 		card.Name, card.When = w.stayTopic(o)
 		topic = w.facts(card.Name, card.When)
 	}
-	hasNoRefund := o.Amount != nil && o.Refunded == nil && o.Owed == nil
-	if hasNoRefund {
-		w.begin(w.texts.NewReceipt, topic, w.texts.NewReceiptIntro)
-	} else {
-		w.begin(w.texts.RefundNews, topic, w.texts.RefundNewsIntro)
-	}
+	w.begin(title, topic, intro)
 	w.receipt(o)
 	w.refunds(o, false)
 	if valid, _ := countTickets(o); valid+o.ForResale > 0 {

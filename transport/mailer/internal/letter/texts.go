@@ -24,6 +24,7 @@ type texts struct {
 	// Titles and first paragraphs for an order.
 	Tickets, TicketsIntro     string
 	Changed, ChangedIntro     string
+	LinkOnlyIntro             string // replaces ChangedIntro in a message without tickets
 	Cancelled, CancelledIntro string
 	Moved, MovedIntro         string // the intro takes the new date
 	MovedOneOf                string // replaces MovedIntro if the message shows several events

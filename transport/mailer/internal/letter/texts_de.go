@@ -21,6 +21,7 @@ var german = texts{
 	TicketsIntro:   "Vielen Dank für Ihre Buchung. Zeigen Sie am Einlass den QR-Code jedes Tickets, auf dem Handy oder ausgedruckt.",
 	Changed:        "Ihre Buchung wurde geändert",
 	ChangedIntro:   "Dies sind Ihre aktuellen Tickets. Bitte verwenden Sie nur diese, denn frühere Kopien gelten möglicherweise nicht mehr.",
+	LinkOnlyIntro:  "Die Tickets in unseren früheren E-Mails gelten möglicherweise nicht mehr, und über weitere Änderungen informieren wir Sie heute eventuell nicht. Bitte öffnen Sie vor Ihrem Besuch „Meine Tickets anzeigen“: Dort finden Sie immer Ihre aktuellen Tickets.",
 	Cancelled:      "Ihre Buchung ist storniert",
 	CancelledIntro: "Die Tickets dieser Buchung gelten nicht mehr.",
 	Moved:          "Neuer Termin",

@@ -20,6 +20,7 @@ var english = texts{
 	TicketsIntro:   "Thank you for your booking. Show each ticket’s QR code at the entrance, on your phone or on paper.",
 	Changed:        "Your booking has changed",
 	ChangedIntro:   "These are your current tickets. Please use them instead of earlier copies, which may no longer be valid.",
+	LinkOnlyIntro:  "The tickets in our earlier e-mails may no longer be valid, and we may not e-mail you about further changes today. Please open “Show my tickets” before you go: it always has your current tickets.",
 	Cancelled:      "Your booking is cancelled",
 	CancelledIntro: "The tickets of this booking are no longer valid.",
 	Moved:          "Event rescheduled",

@@ -21,6 +21,7 @@ var spanish = texts{
 	TicketsIntro:   "Gracias por su compra. Muestre en el acceso el código QR de cada entrada, en el móvil o en papel.",
 	Changed:        "Su compra ha cambiado",
 	ChangedIntro:   "Estas son sus entradas actuales. Úselas en lugar de las copias anteriores, que pueden haber dejado de ser válidas.",
+	LinkOnlyIntro:  "Las entradas de nuestros correos anteriores pueden haber dejado de ser válidas, y es posible que hoy no le avisemos de más cambios. Abra «Ver mis entradas» antes de ir: allí están siempre sus entradas actuales.",
 	Cancelled:      "Su compra está anulada",
 	CancelledIntro: "Las entradas de esta compra ya no son válidas.",
 	Moved:          "Evento reprogramado",

@@ -21,6 +21,7 @@ var french = texts{
 	TicketsIntro:   "Merci pour votre commande. Présentez le code QR de chaque billet à l’entrée, sur votre téléphone ou sur papier.",
 	Changed:        "Votre commande a été modifiée",
 	ChangedIntro:   "Voici vos billets à jour. Utilisez-les à la place des anciennes copies, qui ne sont peut-être plus valables.",
+	LinkOnlyIntro:  "Les billets de nos e-mails précédents ne sont peut-être plus valables, et il se peut que nous ne vous signalions pas d’autres modifications aujourd’hui. Ouvrez «\u00a0Afficher mes billets\u00a0» avant de venir\u00a0: vous y trouverez toujours vos billets à jour.",
 	Cancelled:      "Votre commande est annulée",
 	CancelledIntro: "Les billets de cette commande ne sont plus valables.",
 	Moved:          "Événement déplacé",
