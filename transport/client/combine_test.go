@@ -206,7 +206,7 @@ func TestSlowCallDelaysNoOtherOfItsBatch(t *testing.T) {
 		fmt.Fprintln(w, `{"id":1,"status":204}`)
 		w.(http.Flusher).Flush()
 		<-quickReturned
-		fmt.Fprintln(w, `{"id":0,"status":429,"headers":{"Retry-After":"600"},"body":{"code":"rate_limited","retryable":true}}`)
+		fmt.Fprintln(w, `{"id":0,"status":429,"headers":{"Retry-After":"600"},"body":{"code":"rate_limited","retryable":true,"outcome":"not_applied"}}`)
 	})
 	errs := start(c, claim(t.Context(), c), func() error {
 		defer close(quickReturned)
@@ -237,7 +237,8 @@ func TestSlowRequestsGiveUpTheirSlots(t *testing.T) {
 }
 
 func TestServerWithoutBatches(t *testing.T) {
-	eachHTTPOnly := `{"answers":[{"id":0,"status":400,"body":{"code":"http_only"}},{"id":1,"status":400,"body":{"code":"http_only"}}]}`
+	const httpOnly = `"status":400,"body":{"code":"http_only","retryable":false,"outcome":"not_applied"}`
+	eachHTTPOnly := `{"answers":[{"id":0,` + httpOnly + `},{"id":1,` + httpOnly + `}]}`
 	for name, refuse := range map[string]http.HandlerFunc{
 		"--no-calls":         respond(404, `{"code":"not_found","retryable":false,"outcome":"not_applied"}`),
 		"a proxy's rule":     respond(403, "<html>"),
