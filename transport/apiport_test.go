@@ -199,7 +199,7 @@ func TestSaleOverTheAPIPort(t *testing.T) {
 	port.post(hold+"/extend", fmt.Sprintf(`{"fencing_token":%v,"ttl_seconds":60}`, token)).is(200)
 	booking := port.payWith(held.str("hold_id"), `{"method":"sandbox"}`, "Usher-Holder: ann").is(201).location()
 	port.get(booking, "Usher-Holder: someone").fails(404, "unknown_booking")
-	port.delete(booking, "Usher-Holder: someone").fails(404, "unknown_booking")
+	port.delete(booking, "Usher-Holder: ann").fails(403, "forbidden")
 	port.delete(booking).is(200)
 	other := port.reserve("s3").is(201)
 	port.delete(other.location()).is(204)

@@ -50,7 +50,7 @@ func TestBookingsAreListed(t *testing.T) {
 	}
 	next := h.get(list+"&holder_id=ann&status=booked&limit=2").is(200).count("items", 2).hasHeader("Vary", "*").str("next")
 	h.asked("Bookings", engine.BookingQuery{EventID: testEventID, HolderID: "ann", Status: "booked", Limit: 2})
-	h.get(list+"&status=booked&after="+url.QueryEscape(next), "Usher-Holder: ann").is(200).count("items", 1).field("next", nil)
+	h.get(list+"&holder_id=ann&status=booked&after="+url.QueryEscape(next)).is(200).count("items", 1).field("next", nil)
 	h.asked("Bookings", engine.BookingQuery{EventID: testEventID, HolderID: "ann", Status: "booked", After: next})
 	h.get("/v1/bookings", "Usher-Holder: ann").is(200).count("items", 3)
 	if rows := csvOf(h.get("/v1/bookings?holder_id=ann&format=csv")); len(rows) != 4 || rows[1][10] != "s0" || rows[1][16] != "5000" {

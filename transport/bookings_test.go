@@ -7,6 +7,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/live"
 )
 
@@ -33,16 +34,17 @@ func TestBookingLifecycle(t *testing.T) {
 }
 
 func TestOnlyItsHolderSeesABooking(t *testing.T) {
-	h := newServer(t)
+	h := newServer(t, trustingCallers)
+	shop := h.keyOf(access.Shop) // without a key, the header names a buyer, who cannot cancel at all
 	path := h.book("s1", "s2", "s3")
 	for _, a := range []reply{
 		h.get(path + "?holder_id=bob"),
 		h.get(path, "Usher-Holder: bob"),
 		h.delete(path + "?holder_id=bob"),
-		h.delete(path, "Usher-Holder: bob"),
+		h.delete(path, shop, "Usher-Holder: bob"),
 		h.post(path+"/cancel", `{"holder_id":"bob"}`),
 		h.post(path+"/cancel?holder_id=bob", `{"seat_ids":["s1"]}`),
-		h.post(path+"/cancel", `{}`, "Usher-Holder: bob"),
+		h.post(path+"/cancel", `{}`, shop, "Usher-Holder: bob"),
 	} {
 		a.fails(404, "unknown_booking")
 	}
@@ -54,7 +56,7 @@ func TestOnlyItsHolderSeesABooking(t *testing.T) {
 	both := h.batch([]string{frameOf(1, "GET", path, "", "Usher-Holder: ann"), frameOf(2, "GET", path, "", "Usher-Holder: bob")})
 	both[0].is(200)
 	both[1].fails(404, "unknown_booking")
-	h.delete(path+"?holder_id=ann", "Usher-Holder: ann").is(200)
+	h.delete(path+"?holder_id=ann", shop, "Usher-Holder: ann").is(200)
 }
 
 // TestHoldersInTheHeader checks that a name with non-ASCII letters can be sent as RFC 8187 text, and is the same name

@@ -164,6 +164,9 @@ func (f *frontConn) Authenticate() (context.Context, error) {
 	if err == nil && s.origins.confines(&f.header, f.host, f.pageOrigin) {
 		caller, err = s.origins.confine(caller, origin)
 	}
+	if err == nil {
+		caller, err = s.callers.vetted(caller, &f.Request)
+	}
 	return engine.WithCaller(ctx, caller), err
 }
 

@@ -109,7 +109,10 @@ func (c *httpConn) Authenticate() (context.Context, error) {
 	saysCounted := namesClient && c.Method == http.MethodGet && c.r.Header[link.CountedHeader] != nil
 	ctx, err := c.authenticate(c.r)
 	c.Counted = saysCounted && err == nil
-	return ctx, err
+	if err != nil || c.server == nil {
+		return ctx, err
+	}
+	return c.server.callers.vet(ctx, &c.Request)
 }
 
 func (c *httpConn) OpenBody(limit int64) (io.Reader, int64) {

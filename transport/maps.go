@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/proxy"
@@ -47,17 +48,21 @@ func (s *Server) serveMaps(w http.ResponseWriter, r *http.Request) {
 }
 
 func (c *callers) asVisitor(r *http.Request) (context.Context, error) {
-	caller := engine.BuyerCaller("")
+	caller, err := c.visitor()
 	if addr, known := proxy.ClientAddr(r, c.proxies); known {
 		caller.Address = addr
 	}
-	var err error
-	const sameOrigin = ""
-	switch {
-	case c.isClosed():
-		err = c.refusalBeforeFirstKey(nil)
-	case c.origins.confines(r.Header, r.Host, sameOrigin):
-		caller, err = c.origins.confine(caller, r.Header.Get("Origin"))
-	}
 	return engine.WithCaller(r.Context(), caller), err
+}
+
+// onlyVisitor is the identity of a caller who must stay a visitor, however much the server would trust it. A gateway tells its
+// upstream so. It must not be modified.
+var onlyVisitor = &access.Identity{Role: access.Nobody}
+
+func (c *callers) visitor() (engine.Caller, error) {
+	caller := engine.Caller{Identity: onlyVisitor}
+	if c.isClosed() {
+		return caller, c.refusalBeforeFirstKey(nil)
+	}
+	return caller, nil
 }

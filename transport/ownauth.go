@@ -43,7 +43,7 @@ func ownCheck(check func(*http.Request) (engine.Caller, error), log *slog.Logger
 // anonymous visitor, and no key decides instead, so a context never grants more than a buyer's permissions.
 func (c *callers) narrowed(caller, fromContext engine.Caller) (engine.Caller, error) {
 	keysDecide := caller.Identity != nil && caller.Identity != dispatch.Stranger
-	if keysDecide || c.upstream != nil { // on a gateway, the decision is left to the node
+	if keysDecide {
 		return caller, nil
 	}
 	fromContext, err := accepted(fromContext)
@@ -54,11 +54,23 @@ func (c *callers) narrowed(caller, fromContext engine.Caller) (engine.Caller, er
 	if identity == nil {
 		return caller, nil
 	}
-	if identity.Role == access.Buyer || identity.Role == access.Nobody {
-		fromContext.Locality = caller.Locality
-		return fromContext, nil
+	if identity.Role != access.Buyer && identity.Role != access.Nobody {
+		return caller, nil
 	}
-	return caller, nil
+	if c.upstream != nil {
+		fromContext = relayable(identity)
+	}
+	fromContext.Locality = caller.Locality
+	return fromContext, nil
+}
+
+// relayable returns a restricted caller in a form that a gateway can tell its upstream. That has no room for a buyer's venues or
+// events, so a buyer who is limited to some becomes a visitor.
+func relayable(i *access.Identity) engine.Caller {
+	if i.Role == access.Nobody || i.Limited() {
+		return engine.Caller{Identity: onlyVisitor}
+	}
+	return engine.Caller{Holder: i.Holder, Identity: &access.Identity{Role: access.Buyer, Holder: i.Holder}}
 }
 
 var errNobodyNamed = errors.New("the Caller has neither a Holder nor an Identity: use engine.BuyerCaller for a visitor, and an Identity with a Role for staff")

@@ -42,10 +42,14 @@ func (c *callers) clientOf(h request.Header, host string, sender engine.Caller) 
 	client := link.Client{
 		Authorization: request.First(h.Values("Authorization")), Origin: request.First(h.Values("Origin")),
 		Address: sender.Address, Local: sender.Locality == engine.LocalCaller, Foreign: !c.origins.trusts(h, host),
+		Visitor: sender.Identity == onlyVisitor,
 	}
-	if c.ownAuth() {
+	switch {
+	case c.ownAuth():
 		client.Host = host
 		client.Header = request.HTTPHeader(h)
+	case sender.Holder != "": // a middleware has restricted the caller
+		client.Header = http.Header{dispatch.HolderHeader: {dispatch.HolderText(sender.Holder)}}
 	}
 	return client
 }
@@ -60,7 +64,13 @@ func (s *Server) identified(h handler) handler {
 		caller := engine.CallerFrom(r.Context())
 		client := s.callers.clientOf(r.Header, r.Host, caller)
 
-		if client.Authorization != "" || source.Policy().OwnAuth {
+		// The websocket's subscriptions have no headers, so the client carries the holder of the opening request.
+		named := r.Header[dispatch.HolderHeader]
+		if named != nil && client.Header == nil {
+			client.Header = http.Header{dispatch.HolderHeader: named}
+		}
+
+		if client.Authorization != "" || named != nil || source.Policy().OwnAuth {
 			caller, err = source.Identify(r.Context(), client)
 			if err != nil {
 				return err

@@ -121,6 +121,9 @@ func (c relayedCallers) OfCall(ctx context.Context, encoded string, r *dispatch.
 	if asSent != nil {
 		r.Header = adoptHeader(request.HTTPHeader(r.Header), &client, asSent)
 	}
+	if err == nil {
+		caller, err = c.vetted(caller, r)
+	}
 	return caller, client.Socket && errors.Is(err, access.ErrUnauthenticated), err
 }
 
@@ -192,9 +195,13 @@ func adoptHeader(h http.Header, client *link.Client, checked *http.Request) http
 
 func (c relayedCallers) ofClient(ctx context.Context, client *link.Client, asSent *http.Request) (caller engine.Caller, err error) {
 	from := localIf(client.Local)
-	if asSent != nil {
+	switch {
+	case client.Visitor && client.Authorization == "":
+		caller, err = c.visitor()
+		caller.Locality = from
+	case asSent != nil:
 		caller, err = c.of(asSent, from)
-	} else {
+	default:
 		caller, err = c.with(ctx, client.Authorization, client.Origin, from)
 	}
 	caller.Address = client.Address
@@ -203,6 +210,15 @@ func (c relayedCallers) ofClient(ctx context.Context, client *link.Client, asSen
 	if c.upstream != nil {
 		caller.Name = client.Encode()
 		return caller, err
+	}
+
+	// The gateway may have restricted a caller whom this server would trust.
+	if err == nil && caller.Identity == nil {
+		if client.Visitor {
+			caller.Identity = onlyVisitor
+		} else {
+			caller, err = dispatch.NamedBuyer(caller, client.Header[dispatch.HolderHeader])
+		}
 	}
 
 	// A websocket stays confined even if no venue allows its origin any longer.

@@ -160,7 +160,7 @@ func (s *Server) assemble(cfg *Config) error {
 
 	// Create the other ways into the pipeline: batches, websockets and links.
 	if !cfg.NoCalls {
-		s.calls = &calls.Server{Pipeline: s.pipeline, API: s.api, Resumed: onSockets.resumed, MountOf: mountOf}
+		s.calls = &calls.Server{Pipeline: s.pipeline, API: s.api, Resume: onSockets.resume, MountOf: mountOf}
 	}
 
 	s.live, err = live.New(b, s.calls, onSockets, live.Limits{

@@ -63,10 +63,11 @@ func (c socketCallers) recognizer(r *http.Request) func(context.Context, string)
 
 	origin := r.Header.Get("Origin")
 	address := opener.Address
+	named := r.Header[dispatch.HolderHeader]
 
 	// A middleware may have restricted the opener, who then has an identity but no key. A later token must not lift that
-	// restriction. That could happen only if a caller without a valid key can have full access, so other servers save memory by
-	// not keeping the opener.
+	// restriction, nor that of the opening request's holder. That could happen only if a caller without a valid key can have full
+	// access, so other servers save memory by not keeping the opener.
 	var restricted *engine.Caller
 	mayBeRestricted := opener.Identity != nil && opener.Identity.KeyID == "" && opener.Identity != dispatch.Stranger
 	if mayBeRestricted && c.mayTrust() {
@@ -76,6 +77,9 @@ func (c socketCallers) recognizer(r *http.Request) func(context.Context, string)
 		caller, err := c.with(ctx, "Bearer "+token, origin, from)
 		if err == nil && restricted != nil {
 			caller, err = c.narrowed(caller, *restricted)
+		}
+		if err == nil {
+			caller, err = dispatch.NamedBuyer(caller, named)
 		}
 		caller.Address = address
 		return caller, err
@@ -110,16 +114,15 @@ func (c socketCallers) checkIdentity(ctx context.Context, identity *access.Ident
 		if err := c.origins.stillAllow(identity); err != nil {
 			return err
 		}
-		if identity.KeyID == "" && !c.ownAuth() {
-			identity = nil // the caller has no key, and was trusted before it was confined
-		}
 	}
-	if identity == nil {
-		return c.checkStillTrusted(ctx)
+	if restsOnTrust(identity) {
+		if err := c.checkStillTrusted(ctx); err != nil {
+			return err
+		}
 	}
 
 	switch {
-	case identity.Role == access.Nobody:
+	case identity == nil || identity.Role == access.Nobody:
 		return nil
 	case c.upstream != nil:
 		return c.upstream.StillValid(identity)
@@ -129,6 +132,12 @@ func (c socketCallers) checkIdentity(ctx context.Context, identity *access.Ident
 		return fmt.Errorf("%w: it expired at %s", access.ErrUnauthenticated, identity.Expires.UTC().Format(time.RFC3339))
 	}
 	return nil
+}
+
+// restsOnTrust reports whether a caller has more than a visitor's permissions without a credential. It was trusted, and may then
+// have been confined to some venues or to one holder.
+func restsOnTrust(i *access.Identity) bool {
+	return i == nil || i.KeyID == "" && i.Role != access.Nobody
 }
 
 const noAuthorization = ""
@@ -146,13 +155,19 @@ func (c socketCallers) checkStillTrusted(ctx context.Context) error {
 }
 
 func (c socketCallers) May(ctx context.Context, needs access.Right) error {
-	c.resumed(ctx)
+	c.countKeyless(ctx)
 	return dispatch.Authorize(ctx, engine.CallerFrom(ctx).Identity, needs)
 }
 
-// resumed counts the keyless calls that arrive over a websocket or in a batch, since those are not authenticated one by one.
-func (c socketCallers) resumed(ctx context.Context) {
-	if c.trust && c.check == nil && engine.CallerFrom(ctx).Identity == nil {
+// resume returns the context for a call over a websocket or in a batch.
+func (c socketCallers) resume(ctx context.Context, r *dispatch.Request) (context.Context, error) {
+	c.countKeyless(ctx)
+	return c.vet(ctx, r)
+}
+
+// countKeyless counts the keyless calls that arrive over a websocket or in a batch, since those are not authenticated one by one.
+func (c socketCallers) countKeyless(ctx context.Context) {
+	if c.trust && c.check == nil && restsOnTrust(engine.CallerFrom(ctx).Identity) {
 		_, _ = c.with(ctx, noAuthorization, noOrigin, engine.RemoteCaller) // only to count the call
 	}
 }

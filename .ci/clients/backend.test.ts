@@ -74,10 +74,10 @@ for (const flags of [[], ['--no-calls']]) {
         return [];
       }
       assert.equal((await client.reserve(claim(i % 200, holder_id), options)).hold_id, hold.hold_id);
-      const paid = await client.book({ hold_id: hold.hold_id, payment: { method: 'external', reference: `paid-${i}` } }, options);
+      const paid = await client.book({ hold_id: hold.hold_id, payment: { method: 'external', reference: `paid-${i}` } }, { idempotencyKey: options.idempotencyKey }); // no buyer may report a payment
       assert('booked_at' in paid);
       assert.equal((await client.booking(paid.booking_id, { headers: options.headers })).holder_id, holder_id);
-      await assert.rejects(client.booking(paid.booking_id, { headers: { 'Usher-Holder': 'bob' } }), { code: 'unknown_booking' });
+      await assert.rejects(client.booking(paid.booking_id, { headers: { 'Usher-Holder': `bob ${i}` } }), { code: 'unknown_booking' });
       return paid.seat_ids;
     }));
     assert.deepEqual(results.flat().sort(), upTo(200).map((i) => `S${i}`).sort());

@@ -25,8 +25,8 @@ const CallCost = 8 << 10
 type Server struct {
 	Pipeline *dispatch.Pipeline
 	API      *api.API
-	// Resumed is called for each call. The context holds the caller, who was authenticated when the websocket or batch began.
-	Resumed func(context.Context)
+	// Resume returns the context for one call. Its argument holds the caller, who was authenticated when the websocket or batch began.
+	Resume func(context.Context, *dispatch.Request) (context.Context, error)
 	// NodeOnly lists the routes that gateways lack. A gateway forwards a batch without reading it, so its calls to these routes are
 	// refused here.
 	NodeOnly []dispatch.Route

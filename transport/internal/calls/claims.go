@@ -60,14 +60,17 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 		}
 	}()
 
-	// A claim that is traced, or that needs a step that may wait, takes the ordinary route in its own goroutine.
+	// A claim that is traced, that needs a step that may wait, or that has a caller of its own takes the ordinary route in its own
+	// goroutine.
+	isKeyless := dispatch.IsKeyless(engine.CallerFrom(ctx).Identity)
 	requests := make([]engine.HoldRequest, len(calls))
 	callIndexes := make([]int, 0, len(calls))
 	for i, call := range calls {
 		x.begin(call)
 		x.Resource = c.resource
 		err := api.ErrNotAsync // stays if the claim is traced, because the fast path records no spans
-		if !s.Pipeline.StartSpan(&x.Request) {
+		namesBuyer := isKeyless && call.header.Values(dispatch.HolderHeader) != nil
+		if !s.Pipeline.StartSpan(&x.Request) && !namesBuyer {
 			err = s.Pipeline.Admit(&x.Request, api.ClaimPermission)
 		}
 		if err == nil {

@@ -63,7 +63,7 @@ func serverOf(sales backend.Sales) *Server {
 	s := &Server{
 		Pipeline: dispatch.New(dispatch.Config{Backend: b, Latency: dispatch.NewLatency(), Observer: observe.New(log, time.Second, nil)}),
 		API:      api.New(api.Config{Backend: b, Log: log, CacheBytes: 1 << 20}),
-		Resumed:  func(context.Context) {},
+		Resume:   func(ctx context.Context, _ *dispatch.Request) (context.Context, error) { return ctx, nil },
 	}
 	s.Pipeline.Add(s.API.Routes()...)
 	return s

@@ -43,8 +43,7 @@ func (x *exchange) begin(c *Call) {
 func (x *exchange) BaseContext() context.Context { return x.ctx }
 
 func (x *exchange) Authenticate() (context.Context, error) {
-	x.server.Resumed(x.ctx)
-	return x.ctx, nil
+	return x.server.Resume(x.ctx, &x.Request)
 }
 
 // A call has no connection of its own to read from.

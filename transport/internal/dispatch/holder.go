@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -16,6 +17,45 @@ import (
 // These must agree, which is decided only here. A request that names no holder acts as an operator.
 
 const HolderHeader = "Usher-Holder"
+
+// IsKeyless reports whether a caller has an operator's permissions without any credential: everywhere, or at the venues that allow
+// its page. The result means nothing for a caller whom an application has authenticated.
+func IsKeyless(i *access.Identity) bool {
+	if i == nil {
+		return true
+	}
+	return i.Page != "" && i.KeyID == "" && i.Role != access.Buyer
+}
+
+// NamedBuyer turns a keyless caller into the buyer whom the values of HolderHeader name. The proxy that sets the header passes on
+// whatever else its user sends. Other callers, and those without the header, stay as they are. After an error the caller is a visitor.
+//
+// The caller keeps its Name, so that a retry finds its original response after the shop has moved to API keys.
+func NamedBuyer(caller engine.Caller, named []string) (engine.Caller, error) {
+	if len(named) == 0 || !IsKeyless(caller.Identity) {
+		return caller, nil
+	}
+	holder, err := headerHolder(http.Header{HolderHeader: named})
+	if err == nil && access.IsReservedHolder(holder) {
+		err = problem.BadField(HolderHeader, "is reserved for Usher's own use")
+	}
+	if err != nil {
+		caller.Identity = &access.Identity{Role: access.Nobody}
+		return caller, err
+	}
+
+	buyer := &access.Identity{Role: access.Buyer, Holder: holder}
+	if page := caller.Identity; page != nil {
+		buyer.Page = page.Page
+		buyer.Venues = page.Venues
+	}
+	caller.Identity = buyer
+	caller.Holder = holder
+	return caller, nil
+}
+
+// HolderText returns the value of HolderHeader that names a holder.
+func HolderText(holder string) string { return "UTF-8''" + url.PathEscape(holder) }
 
 // ActFor makes the request act for the holder that it names. fromField is its holder_id, or "". If the names disagree, ActFor
 // rejects the request and returns false.
@@ -68,13 +108,17 @@ func agreedHolder(fromToken string, h request.Header, fromField string) (string,
 	switch {
 	case err != nil:
 		return "", err
-	case disagree(fromToken, fromHeader) || disagree(fromToken, fromField):
-		return "", &problem.Problem{Kind: problem.Forbidden, Detail: "the token is for another holder"}
-	case disagree(fromHeader, fromField):
+	case disagree(fromToken, fromHeader):
+		return "", errOtherHolder
+	case disagree(fromHeader, fromField): // before the next case, since the header may be all that names a buyer
 		return "", problem.BadField("holder_id", "is not the holder that "+HolderHeader+" names")
+	case disagree(fromToken, fromField):
+		return "", errOtherHolder
 	}
 	return cmp.Or(fromToken, fromHeader, fromField), nil
 }
+
+var errOtherHolder = &problem.Problem{Kind: problem.Forbidden, Detail: "the token is for another holder"}
 
 func disagree(a, b string) bool { return a != "" && b != "" && a != b }
 
@@ -90,7 +134,7 @@ func headerHolder(h request.Header) (string, error) {
 	case len(given) > 1:
 		return "", problem.BadField(HolderHeader, "is given twice")
 	case !request.Printable(text):
-		return "", problem.BadField(HolderHeader, "has characters that are not allowed in a header: send it as RFC 8187 text, such as UTF-8''"+url.PathEscape(strings.ToValidUTF8(text, "")))
+		return "", problem.BadField(HolderHeader, "has characters that are not allowed in a header: send it as RFC 8187 text, such as "+HolderText(strings.ToValidUTF8(text, "")))
 	}
 	if encoded, ok := cutRFC8187(text); ok {
 		var err error

@@ -160,10 +160,11 @@ func (c *conn) watchToken() {
 // accessCanEnd reports whether the client can lose its access. A client without a token is trusted only until the first key is
 // created, which matters only for private subscriptions.
 func (c *conn) accessCanEnd(identity *access.Identity) bool {
-	if identity == nil {
-		return c.followsPrivate()
-	}
-	return identity.KeyID != "" || identity.Page != "" || !identity.Expires.IsZero()
+	return !isTokenless(identity) || c.followsPrivate()
+}
+
+func isTokenless(identity *access.Identity) bool {
+	return identity == nil || identity.KeyID == "" && identity.Page == "" && identity.Expires.IsZero()
 }
 
 const (
@@ -202,7 +203,7 @@ func warningIsDue(at, now time.Time) bool { return !at.IsZero() && !now.Before(a
 
 // watchIfTokenless must be called after a private subscription has begun, with c.following held.
 func (c *conn) watchIfTokenless() {
-	if engine.CallerFrom(c.ctx).Identity == nil {
+	if isTokenless(engine.CallerFrom(c.ctx).Identity) {
 		c.watchToken()
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/scope"
 )
 
 // Routes returns the operations that admins also have under /v1/admin, for a back office. Whatever changes the cluster itself is
@@ -38,27 +39,15 @@ func Routes(b *backend.Backend, log *slog.Logger, checkup func(context.Context) 
 		forAdmins("GET", "/payments/open", readPage[engine.PaymentQuery], b.Engine.OpenPayments).Costly(),
 		forAdmins("POST", "/payments/end", readEndPayment, b.Engine.Admin().EndPayment),
 		forAdmins("GET", "/hooks/failed", readPage[engine.FailedMessageQuery], b.Engine.Admin().FailedMessages).Costly(),
-		dispatch.Define("POST", "/v1/admin/hooks/retry", access.Govern, notForBuyers, readMessageChoice, b.Engine.Admin().RetryMessages, count),
-		dispatch.Define("POST", "/v1/admin/hooks/drop", access.Govern, notForBuyers, readMessageChoice, b.Engine.Admin().DropMessages, count),
+		dispatch.Define("POST", "/v1/admin/hooks/retry", access.Govern, scope.None, readMessageChoice, b.Engine.Admin().RetryMessages, count),
+		dispatch.Define("POST", "/v1/admin/hooks/drop", access.Govern, scope.None, readMessageChoice, b.Engine.Admin().DropMessages, count),
 	}
 }
 
 const statusTimeout = 10 * time.Second
 
 func forAdmins[In, Out any](method, path string, read func(*dispatch.Request) In, call func(context.Context, In) (Out, error)) dispatch.Route {
-	return dispatch.Define(method, "/v1/admin"+path, access.Govern, notForBuyers, read, call, dispatch.OK)
-}
-
-// notForBuyers rejects a request that has no key but names a buyer, as after a proxy has authenticated one. A server that trusts
-// callers without a key would otherwise take the buyer for an admin.
-func notForBuyers[In any](r *dispatch.Request, _ In) error {
-	if r.Caller.Identity != nil {
-		return nil
-	}
-	if r.Caller.Holder != "" || len(r.Header.Values(dispatch.HolderHeader)) > 0 {
-		return &problem.Problem{Kind: problem.Forbidden, Detail: "this is for admins, and the request is a buyer's"}
-	}
-	return nil
+	return dispatch.Define(method, "/v1/admin"+path, access.Govern, scope.None, read, call, dispatch.OK)
 }
 
 // guardBackup demands a credential, because a backup contains the keys that sign tickets and tokens. If the server trusts callers

@@ -23,8 +23,10 @@ type Client struct {
 	Socket bool
 	// Local says that the caller has reached the gateway directly from the gateway's machine. It counts only if the gateway is local too.
 	Local bool
+	// Visitor says that the caller must get nothing on trust: without a key or a token, it sees only what is public.
+	Visitor bool
 	// Host and Header are those of the caller's request. They are sent only if an application authenticates callers itself, and so
-	// may need any header ([Policy.OwnAuth]).
+	// may need any header ([Policy.OwnAuth]). Otherwise Header has at most Usher-Holder, which makes a keyless caller that buyer.
 	Host   string
 	Header http.Header
 }
@@ -32,7 +34,7 @@ type Client struct {
 // Encode returns the form in which a client is sent: its flags, its length-prefixed fields, and then its headers.
 func (c *Client) Encode() string {
 	var buffer [512]byte
-	to := append(buffer[:0], flags(c.Foreign, c.Socket, c.Local))
+	to := append(buffer[:0], flags(c.Foreign, c.Socket, c.Local, c.Visitor))
 	to = appendText(to, c.Authorization)
 	to = appendText(to, c.Origin)
 	to = appendText(to, c.Address.AsSlice())
@@ -43,7 +45,7 @@ func (c *Client) Encode() string {
 
 func DecodeClient(encoded string) (c Client, _ error) {
 	r := reader[string]{rest: encoded}
-	r.flags(&c.Foreign, &c.Socket, &c.Local)
+	r.flags(&c.Foreign, &c.Socket, &c.Local, &c.Visitor)
 	c.Authorization, c.Origin = r.text(), r.text()
 	c.Address, _ = netip.AddrFromSlice([]byte(r.text()))
 	c.Host = r.text()

@@ -28,7 +28,7 @@ func TestFormat(t *testing.T) {
 		}
 	}
 	const newer = "a later release's field"
-	client := Client{"Bearer t", "o", netip.MustParseAddr("192.0.2.1"), false, true, false, "h", http.Header{"Cookie": {"c"}}}
+	client := Client{"Bearer t", "o", netip.MustParseAddr("192.0.2.1"), false, true, false, false, "h", http.Header{"Cookie": {"c"}}}
 	same(client.Encode(), clientBytes, nil)
 	readClient, err := DecodeClient(clientBytes + newer)
 	same(readClient, client, err)

@@ -70,6 +70,9 @@ type tunnel struct {
 	release func()
 }
 
+// onlyVisitor is the client of the subscriptions that the gateway shares among all its callers.
+var onlyVisitor = (&link.Client{Visitor: true}).Encode()
+
 // OpenTunnel implements [live.Tunnels].
 func (u *Upstream) OpenTunnel(ctx context.Context, frame []byte, binary, toHolder bool, receive func(live.TunnelFrame), ended func(error)) (live.Tunnel, error) {
 	if len(frame) > maxRequest {
@@ -85,7 +88,7 @@ func (u *Upstream) OpenTunnel(ctx context.Context, frame []byte, binary, toHolde
 	}
 	t := tunnel{release: release}
 
-	first := link.TunnelRequest{Client: []byte(cmp.Or(engine.CallerFrom(ctx).Name, anonymous)), Frame: frame, Binary: binary}
+	first := link.TunnelRequest{Client: []byte(cmp.Or(engine.CallerFrom(ctx).Name, onlyVisitor)), Frame: frame, Binary: binary}
 	const repeatable = false
 	err = u.attempt(ctx, repeatable, func(s *session) (err error) {
 		t.session = s
