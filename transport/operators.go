@@ -107,6 +107,9 @@ func (c *callers) operator(r *http.Request) (engine.Caller, error) {
 		err = fmt.Errorf("%w: %v, so it needs an admin key (--key-file). The node's user or root can make one on its machine, with usher key create",
 			access.ErrUnauthenticated, distrust)
 	}
+	if err == nil && isRead(r.Method) && !servedWhenCutOff(r.URL.Path) {
+		err = c.checkCurrent(caller)
+	}
 	return caller, err
 }
 

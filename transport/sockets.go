@@ -156,7 +156,11 @@ func (c socketCallers) checkStillTrusted(ctx context.Context) error {
 
 func (c socketCallers) May(ctx context.Context, needs access.Right) error {
 	c.countKeyless(ctx)
-	return dispatch.Authorize(ctx, engine.CallerFrom(ctx).Identity, needs)
+	caller := engine.CallerFrom(ctx)
+	if err := dispatch.Authorize(ctx, caller.Identity, needs); err != nil || c.check != nil {
+		return err
+	}
+	return c.checkCurrent(caller)
 }
 
 // resume returns the context for a call over a websocket or in a batch.

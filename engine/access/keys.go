@@ -70,6 +70,7 @@ type cluster interface {
 	Alone() bool
 	Groups() int
 	Reader(group int) *raftfsm.Replica
+	StaleFor(group int) time.Duration
 	AwaitFreshness(ctx context.Context, group int) error
 	CatchUp(ctx context.Context, group int, l replicas.Level) error
 	Commit(ctx context.Context, group int, cmd command.Command) (shard.Result, error)

@@ -42,6 +42,18 @@ func (acc *Access) KnowsKeys() error {
 	return fmt.Errorf("%w: this node has not loaded the API keys yet", outcome.ErrStarting)
 }
 
+// KnowsRevocations returns an engine.ErrNoQuorum if this node has known no leader of the directory for longer than an election may
+// take. Other nodes may then have revoked any key or session that it still accepts.
+func (acc *Access) KnowsRevocations() error {
+	a := serviceOf(acc)
+	if a.replicas.Alone() || a.replicas.StaleFor(directoryGroup) <= replicas.ElectionWait {
+		return nil
+	}
+	return errCutOff
+}
+
+var errCutOff = fmt.Errorf("%w: this node cannot tell whether the key or session has been revoked: ask another node", outcome.ErrNoQuorum)
+
 // key returns nil only after catching up, because the key may be new on another node.
 func (a *service) key(ctx context.Context, id string) (*directory.Key, error) {
 	k, err := a.localKey(id)
