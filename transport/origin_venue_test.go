@@ -140,3 +140,24 @@ func TestLimitedAdminDoesNotGovern(t *testing.T) {
 	h.get("/v1/keys").fails(403, "forbidden")
 	h.remoteOps().get("/payments/open").fails(403, "forbidden")
 }
+
+// A listed origin confines the keys that come with it, so only a caller for all venues may choose one.
+func TestOrganizerCannotClaimAnOrigin(t *testing.T) {
+	t.Parallel()
+	h, claim := twoVenues(t)
+	const arenaPage, listed = "Origin: https://arena.example", `{"origins":["https://hall.example"]}`
+	admin, hall, arena := h.keyOf(access.Admin), h.keyOf(access.Shop, "hall", "annex"), h.keyOf(access.Shop, "arena")
+
+	h.put("/v1/venues/hall/origins", `{"origins":["https://hall.example","https://arena.example"]}`, hall).fails(403, "forbidden").has("https://arena.example")
+	h.put("/v1/venues/arena/origins", listed, arena).fails(403, "forbidden")
+	for _, key := range []string{arena, admin} {
+		h.post("/v1/reservations", claim(arenaEventID), arenaPage, key).is(201)
+	}
+
+	// An organizer moves its origins between its venues, but cannot bring back one that it has lost.
+	h.put("/v1/venues/hall/origins", listed, hall).is(200)
+	h.put("/v1/venues/annex/origins", listed, hall).is(200)
+	h.put("/v1/venues/hall/origins", `{"origins":[]}`, hall).is(200)
+	h.put("/v1/venues/annex/origins", `{"origins":[]}`, admin).is(200)
+	h.put("/v1/venues/annex/origins", listed, hall).fails(403, "forbidden")
+}

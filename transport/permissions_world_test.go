@@ -636,7 +636,9 @@ func idleWebhook(t *testing.T, e *engine.Engine, venue string) string {
 
 func (w *rightsWorld) newOrigin() asked {
 	w.integrates = true
-	return asked{path: "/v1/venues/hall/origins", body: fmt.Sprintf(`{"origins":["https://%s.example"]}`, w.holder)}
+	kept := "https://" + w.holder + ".example" // a key of the venue can only remove origins
+	must(boxoffice.Of(w.e).Integrations().SetOrigins(w.Context(), integration.Origins{VenueID: "hall", Origins: []string{kept, "https://former.example"}}))
+	return asked{path: "/v1/venues/hall/origins", body: fmt.Sprintf(`{"origins":[%q]}`, kept)}
 }
 
 func (w *rightsWorld) oldKey() asked {

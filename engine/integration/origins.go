@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard/inventory"
@@ -37,13 +38,33 @@ func (svc *Service) SetOrigins(ctx context.Context, o Origins) (Origins, error) 
 		return Origins{}, err
 	}
 	_, err = s.outbox.Replicas.Commit(ctx, directoryGroup, &directory.SetOrigins{Venue: o.VenueID, Origins: list})
-	if errors.Is(err, inventory.ErrBadRequest) {
-		err = input.Invalid("origins", "%d venues have origins, and no more are allowed", directory.MaxOriginVenues)
-	}
-	if err != nil {
+	switch {
+	case errors.Is(err, inventory.ErrBadRequest):
+		return Origins{}, input.Invalid("origins", "%d venues have origins, and no more are allowed", directory.MaxOriginVenues)
+	case errors.Is(err, directory.ErrConflict):
+		return Origins{}, errNewOrigin("an origin that they do not list")
+	case err != nil:
 		return Origins{}, err
 	}
 	return Origins{o.VenueID, list}, nil
+}
+
+// CheckListed returns access.ErrForbidden if o has an origin that none of the venues lists. An organizer must not add one, because
+// every caller that comes with a listed origin is confined to the venues that list it.
+func (svc *Service) CheckListed(ctx context.Context, o Origins, venues []string) error {
+	list, invalid := checkOrigins(o.Origins)
+	x, err := serviceOf(svc).read(withLeaderRead(ctx), o.VenueID, invalid)
+	if err != nil {
+		return err
+	}
+	if origin := x.NewOrigin(venues, list); origin != "" {
+		return errNewOrigin(origin)
+	}
+	return nil
+}
+
+func errNewOrigin(origin string) error {
+	return fmt.Errorf("%w: a caller that is limited to some venues cannot add %s: ask an admin to list it for the venue", access.ErrForbidden, origin)
 }
 
 // originForm excludes wildcards, paths, and the origin "null", which any page can have.

@@ -217,6 +217,16 @@ func (c *SetOrigins) apply(d *Directory, _ int64, out *shard.Result) {
 	stored.Changes++
 }
 
+// NewOrigin returns the first of origins that none of the venues lists, or "".
+func (x Integrations) NewOrigin(venues, origins []string) string {
+	for _, origin := range origins {
+		if !slices.ContainsFunc(venues, func(venue string) bool { return slices.Contains(x.OriginsOf(venue), origin) }) {
+			return origin
+		}
+	}
+	return ""
+}
+
 // OriginsOf returns a venue's origins.
 func (x Integrations) OriginsOf(venue string) []string {
 	if at, known := x.findOrigins(venue); known {

@@ -27,7 +27,7 @@ func (a *API) integrationRoutes() []Route {
 		dispatch.Define("POST", webhook+"/dead-letters/retry", access.Make, scope.Venue, readDeadLetterChoice, service.RetryDeadLetters, messageCount),
 		dispatch.Define("POST", webhook+"/dead-letters/drop", access.Make, scope.Venue, readDeadLetterChoice, service.DropDeadLetters, messageCount),
 		dispatch.Define("GET", origins, access.Make, scope.Venue, dispatch.ReadID("venue_id"), service.Origins, dispatch.OK),
-		dispatch.Define("PUT", origins, access.Make, scope.Venue, readOrigins, service.SetOrigins, dispatch.OK),
+		dispatch.Define("PUT", origins, access.Make, originsInScope, readOrigins, service.SetOrigins, dispatch.OK),
 	}
 }
 
@@ -152,6 +152,14 @@ func readDeadLetterChoice(c *Request) integration.Choice {
 }
 
 func messageCount(n int) Response { return dispatch.OK(map[string]int{"messages": n}) }
+
+func originsInScope(c *Request, o integration.Origins) error {
+	identity := c.Caller.Identity
+	if err := scope.Venue(c, o); err != nil || !identity.Limited() {
+		return err
+	}
+	return c.Backend.Integrations.CheckListed(c.Context(), o, identity.Venues)
+}
 
 func readOrigins(c *Request) integration.Origins {
 	o := integration.Origins{VenueID: c.Path("venue_id"), Origins: c.Body().Texts("origins")}
