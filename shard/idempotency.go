@@ -93,11 +93,15 @@ func (s *State) Recall(now int64, event uint32, k *inventory.Key, out *Result) b
 	return true
 }
 
+// FinalRejectionsVersion stores a short rejection in one record, lets a rejection stop a check-in, leaves a rejected request's key
+// to a corrected request, and makes the directory record the attempts of requests.
+const FinalRejectionsVersion = 20
+
 // MaxRejection is the maximum size in bytes of Reject.Reason.
 const MaxRejection = 4 << 10
 
-// Reject makes a rejection the result for an idempotency key, unless the key has one. Every later command with the key then
-// gets inventory.ErrRemembered, so an attempt of the same request that was delayed on its way cannot take effect.
+// Reject makes a rejection the result for an idempotency key, unless the key has one. Every later command of the same request then
+// gets inventory.ErrRemembered, so an attempt that was delayed on its way cannot take effect.
 type Reject struct {
 	Event  uint32
 	Key    inventory.Key
@@ -122,9 +126,16 @@ func (c *Reject) apply(s *State, now int64, out *Result) {
 	if s.Recall(now, c.Event, &key, out) {
 		return
 	}
-	if _, ok := s.startCommand(now, c.Event, &key, out); ok {
-		out.Err = s.own(c.Event).RememberRejection(now, &key, c.Reason)
+	if _, ok := s.startCommand(now, c.Event, &key, out); !ok {
+		return
 	}
+
+	// A rejection without a reason closes a try of a claim, whose key must serve no other request.
+	if s.version < FinalRejectionsVersion || len(c.Reason) == 0 {
+		out.Err = s.own(c.Event).RememberRejection(now, &key, c.Reason)
+		return
+	}
+	out.Err = s.own(c.Event).RejectRequest(now, &key, c.Reason)
 }
 
 // A key's hash includes the caller's identity, so it changes if the caller begins to authenticate between a request and its

@@ -40,6 +40,7 @@ type Directory struct {
 	sessions sessions
 	audit    auditLog
 	erasures erasures
+	requests requests
 
 	integrations Integrations
 	guestSecret  *GuestSecret // nil until needed

@@ -35,6 +35,7 @@ type Frozen struct {
 	Quotas       []SetQuota // by venue
 	Deletions    []Deletion
 	Tombstones   []Tombstones
+	Requests     []*Request // the oldest first
 	erasures     erasures
 }
 
@@ -48,6 +49,7 @@ func (d *Directory) Freeze() *Frozen {
 		Quotas:       d.freezeQuotas(),
 		Deletions:    slices.Clip(d.deletions),
 		Tombstones:   d.freezeTombstones(),
+		Requests:     d.requests.freeze(),
 		Names:        slices.Clip(d.names),
 		Listed:       d.Events(),
 		Nodes:        d.nodes,

@@ -197,6 +197,8 @@ func restoreCommand(d *directory.Directory, h command.Head, c command.Command) e
 		}
 	case *directory.Deletion:
 		d.RestoreDeletion(*c)
+	case *directory.Request:
+		d.RestoreRequest(*c)
 	case *directory.Erasure:
 		d.RestoreErasure(*c)
 	case *directory.NoteErased:

@@ -75,6 +75,9 @@ func writeDirectory(frozen *directory.Frozen, out *entryWriter) {
 	for i := range frozen.Tombstones {
 		out.entry(frozen.Time, &frozen.Tombstones[i])
 	}
+	for _, r := range frozen.Requests {
+		out.entry(frozen.Time, r)
+	}
 	if !frozen.Nodes.Cluster.IsZero() || frozen.Nodes.Version != 0 {
 		out.entry(frozen.Time, &frozen.Nodes)
 	}

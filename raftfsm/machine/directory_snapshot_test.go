@@ -35,6 +35,11 @@ func fullDirectory(t testing.TB, large int) *Directory {
 			do(command.Envelope{Cmd: &shard.ChartChunk{Sum: sum, Blob: sha256.Sum256(data), Seats: 5, Size: uint32(size), Offset: uint32(off), Data: data[off:stop]}})
 		}
 	}
+	for i, end := range []directory.EndAttempt{{Reason: []byte("taken")}, {Applied: true, Subject: 1}, {Applied: true, Subject: 1}} {
+		end.Attempt = directory.Attempt{Key: [16]byte{byte(i + 1)}, Nonce: 1}
+		do(command.Envelope{Cmd: &directory.BeginAttempt{Attempt: end.Attempt, Caller: 1}})
+		do(command.Envelope{Cmd: &end})
+	}
 	for _, n := range []byte{1, 2, 1} {
 		do(command.Envelope{Cmd: &directory.NameChart{ChartID: "hall", Sum: [32]byte{n}}})
 	}

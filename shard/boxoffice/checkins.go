@@ -104,10 +104,18 @@ type refusal struct {
 // resolve returns the record for a scan, and any reason why its code does not admit, which a retry or an exit may ignore. ok is
 // false if the command has failed.
 func (c *CheckIn) resolve(o *Office, now int64, kind ScanKind, out *shard.Result) (scan Checkin, why refusal, ok bool) {
-	if o.find(c.Ticket.Event, out) == nil {
+	event := o.find(c.Ticket.Event, out)
+	if event == nil {
 		return scan, why, false
 	}
 	out.Event = c.Ticket.Event
+
+	// An offline scan counts even if the door had asked online with the same key, and never got the rejection.
+	isOnline := c.At == 0
+	if isOnline && o.seats.Version() >= shard.FinalRejectionsVersion && event.HasRejection(now, c.Once) {
+		out.Err = inventory.ErrRemembered
+		return scan, why, false
+	}
 
 	// An offline scan of a replaced code counts for the current one, unless a reissue had revoked it before the scan.
 	found, _ := o.findTicket(c.Ticket)
@@ -391,6 +399,23 @@ func (o *Office) CheckinOf(t TicketRef) (c Checkin, ok bool) {
 // HasCheckinWith reports whether a scan was recorded with this idempotency key. Read-only.
 func (o *Office) HasCheckinWith(event uint32, once [16]byte) bool {
 	return o.read(event).checkins.byOnce[once] != 0
+}
+
+// ReplayCheckin writes the result of the scan with this idempotency key to out, and returns false if there is none. A scan keeps
+// its key in its own record, where shard.Reject does not look. Read-only.
+func (o *Office) ReplayCheckin(now int64, event uint32, once [16]byte, out *shard.Result) bool {
+	if o.seats.Version() < shard.FinalRejectionsVersion || o.seats.Live(event) == nil {
+		return false
+	}
+	n := o.read(event).checkins.byOnce[once]
+	if n == 0 {
+		return false
+	}
+	out.Reset(now)
+	out.Event = event
+	out.Number = n
+	out.Replayed = true
+	return true
 }
 
 // ScansOf returns the scans of a ticket that are not undone. Callers must not change or keep them. Read-only.

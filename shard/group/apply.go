@@ -50,6 +50,10 @@ func (g *Group) dispatch(now int64, e *Envelope, out *Result) (known bool) {
 		g.applyClaim(now, e, cmd, &out.Result)
 		return true
 
+	case *shard.Reject:
+		if !g.Office.ReplayCheckin(now, cmd.Event, cmd.Key.Hash, &out.Result) {
+			g.State.Apply(now, cmd, &out.Result)
+		}
 	case shard.Command:
 		g.applyToSeats(now, cmd, &out.Result)
 	case waitroom.Command:

@@ -6,9 +6,9 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// Errors are normally not remembered, because a refused command may succeed later.
+// A refused command leaves no record. The engine stores the rejection with a command of its own, unless the request is a claim.
 //
-// Besides results, the idempotency table holds rejections that the caller asks to remember, and links. A key's hash covers the
+// Besides results, the idempotency table holds those rejections, and links. A key's hash covers the
 // caller, so while a shop changes over to API keys, two attempts of one request can have different hashes. A link gives both the
 // same result.
 
@@ -40,10 +40,15 @@ func (e *Event) Replay(now int64, key *Key, out *Outcome) bool {
 		return false
 	}
 
-	// Follow a link only for a retry of the same request. To any other request, its key is unknown.
-	if record.count == isLink {
-		record = e.recordOf(now, record.target())
+	switch {
+	case record.count == isLink: // Follow a link only for a retry of the same request. To any other request, its key is unknown.
+		record = e.recordOf(now, &Key{record.payload(), key.Print})
 		if record == nil || !record.key.SameRequest(key) {
+			return false
+		}
+	case record.bindsOnlyItsRequest():
+		record = e.rejectionOf(now, seq, key)
+		if record == nil {
 			return false
 		}
 	}
@@ -54,7 +59,7 @@ func (e *Event) Replay(now int64, key *Key, out *Outcome) bool {
 		out.Err = ErrIdempotencyMismatch
 		return true
 	}
-	if record.count == isRejection {
+	if record.isRejection() {
 		out.Version = e.version
 		out.Err = ErrRemembered
 		return true
@@ -106,20 +111,24 @@ func (e *Event) Remember(now int64, k *Key, out *Outcome) {
 // Answered reports whether the event knows the result of a command with this key, and whether that command was the same request.
 // Links do not count.
 func (e *Event) Answered(now int64, key *Key) (known, same bool) {
-	record := e.recordOf(now, key.Hash)
+	record := e.recordOf(now, key)
 	return record != nil, record != nil && record.key.SameRequest(key)
 }
 
-// recordOf returns nil if there is no unexpired result, or only a link.
-func (e *Event) recordOf(now int64, hash [16]byte) *keyRecord {
-	seq, ok := e.keys.newest(&hash)
+// recordOf returns nil if there is no unexpired result, or only a link or the rejections of other requests.
+func (e *Event) recordOf(now int64, key *Key) *keyRecord {
+	seq, ok := e.keys.newest(&key.Hash)
 	if !ok {
 		return nil
 	}
-	if record := e.keys.at(seq); record.at+Retention > now && record.count != isLink {
-		return record
+	record := e.keys.at(seq)
+	switch {
+	case record.at+Retention <= now, record.count == isLink:
+		return nil
+	case record.bindsOnlyItsRequest():
+		return e.rejectionOf(now, seq, key)
 	}
-	return nil
+	return record
 }
 
 // LinkKey stores a link, so that a retry of the same request under the hash from gets the result stored under key. Other requests
@@ -142,49 +151,8 @@ func (e *Event) LinkKey(now int64, from [16]byte, key *Key) {
 func (e *Event) FollowLink(now int64, k Key) Key {
 	if seq, ok := e.keys.newest(&k.Hash); ok {
 		if record := e.keys.at(seq); record.count == isLink && record.at+Retention > now && record.key.SameRequest(&k) {
-			k.Hash = record.target()
+			k.Hash = record.payload()
 		}
 	}
 	return k
-}
-
-// rejectionMark begins the hashes of the records that store a rejection's reason, so that no request's key matches them.
-const rejectionMark = "\x00reject\x01"
-
-// RememberRejection makes a rejection the result for a key, which must not be zero and must have no result yet. The reason is
-// opaque. It returns ErrIdempotencyFull if the table has no room for it.
-//
-// The reason is cut into chunks, which are stored as the fingerprints of the records that follow. So it is bounded, written to
-// snapshots and forgotten just as keys are.
-func (e *Event) RememberRejection(now int64, key *Key, reason []byte) error {
-	chunks := (len(reason) + len(key.Print) - 1) / len(key.Print)
-	if e.Keys()+1+chunks > int(e.maxKeys) {
-		return ErrIdempotencyFull
-	}
-
-	e.Remember(now, key, &Outcome{Number: uint32(len(reason)), Count: isRejection})
-	for len(reason) > 0 {
-		var chunk Key
-		copy(chunk.Hash[:], rejectionMark)
-		binary.LittleEndian.PutUint64(chunk.Hash[8:], e.keys.next)
-		copied := copy(chunk.Print[:], reason)
-		reason = reason[copied:]
-		e.Remember(now, &chunk, &Outcome{})
-	}
-	return nil
-}
-
-// Rejection returns the reason that RememberRejection has stored under a hash, or nil. Read-only.
-func (e *Event) Rejection(hash [16]byte) (reason []byte) {
-	keys := &e.keys
-	seq, ok := keys.newest(&hash)
-	if !ok || keys.at(seq).count != isRejection {
-		return nil
-	}
-
-	size := int(keys.at(seq).number)
-	for seq++; seq < keys.next && len(reason) < size; seq++ {
-		reason = append(reason, keys.at(seq).key.Print[:]...)
-	}
-	return reason[:min(size, len(reason))]
 }

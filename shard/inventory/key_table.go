@@ -31,20 +31,24 @@ type keyRecord struct {
 	version uint64
 	expires int64
 	number  uint32
-	count   uint32 // or one of the markers isLink and isRejection
+	count   uint32 // or one of the markers below
 }
 
-// These values of keyRecord.count mark a link (Event.LinkKey) and a rejection (Event.RememberRejection). No command's Count is so high.
+// These values of keyRecord.count mark a link (Event.LinkKey) and a rejection (Event.RememberRejection). No command's Count
+// is so high.
 const (
-	isLink      = 1 << 31
-	isRejection = isLink + 1
+	isLink           = 1 << 31
+	isRejection      = isLink + 1
+	isShortRejection = isLink + 2
 )
 
-// target returns the hash that a link points to.
-func (r *keyRecord) target() (hash [16]byte) {
-	binary.LittleEndian.PutUint64(hash[:], r.token)
-	binary.LittleEndian.PutUint64(hash[8:], r.version)
-	return hash
+func (r *keyRecord) isRejection() bool { return r.count == isRejection || r.count == isShortRejection }
+
+// payload returns the hash that a link points to, or the reason of a short rejection.
+func (r *keyRecord) payload() (data [16]byte) {
+	binary.LittleEndian.PutUint64(data[:], r.token)
+	binary.LittleEndian.PutUint64(data[8:], r.version)
+	return data
 }
 
 type keyPage struct {
