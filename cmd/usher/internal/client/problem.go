@@ -14,16 +14,17 @@ import (
 
 // Problem is an error response (RFC 9457).
 type Problem struct {
-	Status    int                `json:"status"`
-	Code      string             `json:"code"`
-	Title     string             `json:"title"`
-	Detail    string             `json:"detail"`
-	Retryable bool               `json:"retryable"`
-	Outcome   string             `json:"outcome"`    // "unknown" if the change may have been made despite the error
-	Problems  []chart.Problem    `json:"problems"`   // what is wrong in an uploaded file
-	Questions []unclear.Question `json:"questions"`  // what is ambiguous in an uploaded file
-	CheckinID string             `json:"checkin_id"` // set with the code already_checked_in
-	RequestID string             `json:"-"`
+	Status     int                `json:"status"`
+	Code       string             `json:"code"`
+	Title      string             `json:"title"`
+	Detail     string             `json:"detail"`
+	Retryable  bool               `json:"retryable"`
+	Outcome    string             `json:"outcome"`    // "unknown" if the change may have been made despite the error
+	Remembered bool               `json:"remembered"` // the idempotency key will always get this rejection
+	Problems   []chart.Problem    `json:"problems"`   // what is wrong in an uploaded file
+	Questions  []unclear.Question `json:"questions"`  // what is ambiguous in an uploaded file
+	CheckinID  string             `json:"checkin_id"` // set with the code already_checked_in
+	RequestID  string             `json:"-"`
 }
 
 const mayBeDone = "it may have been done all the same"

@@ -197,7 +197,10 @@ func (c *eventCopyCmd) send(ctx context.Context, next plannedCopy, body object, 
 	flags := c.WriteFlags
 	flags.IdempotencyKey = cmp.Or(c.IdempotencyKey, copyKey)
 	raw, err := client.Send(ctx, flags, request, created)
-	if c.IdempotencyKey == "" && hasCode(err, "event_deleted") { // an earlier run has used the key for an event that is gone
+
+	// An earlier run may have used the key for an event that is gone, or have got a rejection whose cause has passed.
+	p, isProblem := errors.AsType[*client.Problem](err)
+	if c.IdempotencyKey == "" && isProblem && (p.Code == "event_deleted" || p.Remembered) {
 		flags.IdempotencyKey = rand.Text()
 		return client.Send(ctx, flags, request, created)
 	}

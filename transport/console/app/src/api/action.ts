@@ -18,7 +18,10 @@ export interface Action {
  * Reports whether an error proves that no earlier attempt with the same idempotency key was applied either. Errors such as 429 and
  * 503 do not, since the server returns them before it looks up the key.
  */
-export const isFinal = (error: unknown): error is UsherError => error instanceof UsherError && error.outcome === 'not_applied' && !error.retryable && [402, 409, 410, 422].includes(error.status);
+export const isFinal = (error: unknown): error is UsherError => error instanceof UsherError && error.outcome === 'not_applied' && !error.retryable && (isRemembered(error) || [402, 409, 410, 422].includes(error.status));
+
+/** Reports whether the server will repeat this rejection for its idempotency key, so that another try needs a new key. */
+export const isRemembered = (error: unknown): boolean => error instanceof UsherError && 'remembered' in error;
 
 /**
  * The state of one button or form that writes. While the outcome of a write is unknown, the next attempt gets the same idempotency
@@ -39,7 +42,8 @@ export function useAction(): Action {
       setState({ busy: false });
       return true;
     } catch (error) {
-      memory.unsure = memory.unsure ? !isFinal(error) : !(error instanceof UsherError && error.outcome === 'not_applied');
+      const isSuperseded = error instanceof UsherError && error.code === 'superseded';
+      memory.unsure = memory.unsure ? !isFinal(error) && !isSuperseded : !(error instanceof UsherError && error.outcome === 'not_applied');
       setState({ busy: false, error });
       return false;
     } finally {

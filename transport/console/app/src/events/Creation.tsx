@@ -2,6 +2,7 @@
 import { useRef, useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
 import { newKey } from '../../../../web/static/client/backoff.js';
+import { isRemembered } from '../api/action';
 import { UsherError } from '../api/client';
 import type { Api } from '../api/types';
 import { eventPath } from '../shell/paths';
@@ -24,11 +25,11 @@ function concernsDate(error: unknown): boolean {
 }
 
 /**
- * Each date keeps its idempotency key while the form is open. A second attempt therefore skips what was created, and finds the
- * events whose responses were lost.
+ * Each date keeps its idempotency key while the form is open, until it is rejected. A second attempt therefore skips what was
+ * created, and finds the events whose responses were lost.
  */
 export function useCreation(venue: string) {
-  const { formKey, results } = useRef({ formKey: newKey(), results: new Map<string, Result>() }).current;
+  const { keys, results } = useRef({ keys: new Map<string, string>(), results: new Map<string, Result>() }).current;
   const [, setRound] = useState(0);
   const idOf = (slot: Slot) => `${venue}:${slotKey(slot)}`;
   const resultOf = (slot: Slot) => results.get(idOf(slot));
@@ -36,7 +37,11 @@ export function useCreation(venue: string) {
   async function create(plan: Plan, slots: Slot[], specOf: (slot: Slot) => Api['EventSpec']) {
     for (const slot of slots.filter((one) => !resultOf(one)?.event)) {
       const spec = specOf(slot);
-      const result: Result = await createInSlot(plan, spec, `${formKey}-${spec.venue_id}:${slotKey(slot)}`, slots.length > 1).then((event) => ({ event }), (error: unknown) => ({ error }));
+      const id = `${spec.venue_id}:${slotKey(slot)}`;
+      const key = keys.get(id) ?? newKey();
+      keys.set(id, key);
+      const result: Result = await createInSlot(plan, spec, key, slots.length > 1).then((event) => ({ event }), (error: unknown) => ({ error }));
+      if (isRemembered(result.error)) keys.delete(id);
       results.set(idOf(slot), result);
       setRound((n) => n + 1);
       if (result.error && (slots.length === 1 || !concernsDate(result.error))) throw result.error;

@@ -1,5 +1,5 @@
 // A booking belongs to its event, so tickets go to another one in several calls: a new sale, and then a refund of the old tickets.
-import { isFinal, type Attempt } from '../api/action';
+import { isFinal, isRemembered, type Attempt } from '../api/action';
 import { call, UsherError } from '../api/client';
 import type { Api } from '../api/types';
 import { paymentOf, tillName, type Tender } from '../counter/payment';
@@ -66,11 +66,13 @@ export interface Progress {
   held?: Exchange & { hold: Api['Hold'] };
   sold?: Api['Booking'];
   cancelled?: Api['Booking'];
+  /** How often a step after the sale was rejected. Each rejection uses up an idempotency key. */
+  rejections?: number;
 }
 
 /**
  * Sells before it refunds: if a step fails, the buyer has two tickets for a moment, and never none. It notes its steps in `done`.
- * The idempotency keys of the steps that move money come from the hold, so they are the same in all attempts.
+ * The idempotency keys of the steps that move money come from the hold, so they stay the same until a step is rejected.
  */
 export async function exchange(wanted: Exchange & Attempt, done: Progress): Promise<{ sold: Api['Booking']; cancelled: Api['Booking'] }> {
   const isRetry = Boolean(done.held);
@@ -86,11 +88,16 @@ export async function exchange(wanted: Exchange & Attempt, done: Progress): Prom
   }));
   const path = { booking_id: x.order.booking.booking_id };
   const reason = t('Exchanged for order {code}: {reason}', { code: sold.code ?? '', reason: x.reason });
-  let cancelled = (done.cancelled ??= await call('POST', '/v1/bookings/{booking_id}/cancel', { path, body: cancellationOf(x.order, x.lines), reason, idempotencyKey: `${hold_id}-cancel` }));
+  const keyOf = (step: string) => `${hold_id}-${step}-${done.rejections ?? 0}`;
+  function noteRejection(error: unknown): never {
+    if (isRemembered(error)) done.rejections = (done.rejections ?? 0) + 1;
+    throw error;
+  }
+  let cancelled = (done.cancelled ??= await call('POST', '/v1/bookings/{booking_id}/cancel', { path, body: cancellationOf(x.order, x.lines), reason, idempotencyKey: keyOf('cancel') }).catch(noteRejection));
   const { owed = 0, currency = '' } = cancelled.ledger ?? {};
   if (owed > 0 && x.setOff) {
     const payout = { amount: { amount: owed, currency }, by: tillName(), with: x.tender };
-    cancelled = await call('POST', '/v1/bookings/{booking_id}/payout', { path, body: payout, reason, idempotencyKey: `${hold_id}-payout` });
+    cancelled = await call('POST', '/v1/bookings/{booking_id}/payout', { path, body: payout, reason, idempotencyKey: keyOf('payout') }).catch(noteRejection);
   }
   return { sold, cancelled };
 }
