@@ -44,12 +44,14 @@ func (a *attempt) buildCommand(ctx context.Context) error {
 		return err
 	}
 
-	// The caller refunds a prepaid payment after a rejection, so the log must remember the rejection under the key.
 	key := idempotencyKey(ctx, "book", r.IdempotencyKey)
 	prepaid := a.invalid == nil && e.payments.TrustsCaller(r.PaymentMethod)
 	a.request, err = key.Request(ref, prepaid)
 	if err != nil {
 		return err
+	}
+	if a.invalid != nil { // every attempt with this payment is rejected, so the caller may correct it under the same key
+		a.request.Remember = false
 	}
 
 	// If the order is invalid, go on without the attendees' names, so that a retry can still find its first result.

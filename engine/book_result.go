@@ -26,7 +26,12 @@ func (a *attempt) awaitOutcome(ctx context.Context, number uint32) (Booking, err
 		a.tellOtherGroups(ctx)
 		return Booking{}, paymentError(info)
 	case shard.CheckoutFailed:
-		return Booking{}, paymentError(info)
+		// The log repeats a decline, and a wrong amount is wrong at every attempt. After another failure, a late attempt would
+		// begin a new payment.
+		if saga.KeptHold(info) || saga.WrongAmount(info) != nil {
+			return Booking{}, paymentError(info)
+		}
+		return a.rejected(ctx, paymentError(info))
 	}
 	return a.respondToEnd(ctx, info.Booking)
 }

@@ -87,12 +87,28 @@ const maxSearches = 4
 func retrySearch[T any](best *BestRequest, change func() (T, error)) (T, error) {
 	for search := 1; ; search++ {
 		result, err := change()
-		taken, lost := errors.AsType[*SeatsUnavailableError](err)
-		lostFoundSeats := lost && len(taken.Conflicts) > 0 // Without conflicts, the search itself has found nothing.
-		if best == nil || !lostFoundSeats || search == maxSearches {
+		if !maySearchAgain(best, search, err) {
 			return result, err
 		}
 	}
+}
+
+// searchAgain is retrySearch as a txn.Op.Reconsider, so that only the last search's rejection is remembered.
+func searchAgain(best *BestRequest) func(error) error {
+	searches := 0
+	return func(rejection error) error {
+		searches++
+		if maySearchAgain(best, searches, rejection) {
+			return nil
+		}
+		return rejection
+	}
+}
+
+func maySearchAgain(best *BestRequest, searches int, err error) bool {
+	taken, lost := errors.AsType[*SeatsUnavailableError](err)
+	lostFoundSeats := lost && len(taken.Conflicts) > 0 // Without conflicts, the search itself has found nothing.
+	return best != nil && lostFoundSeats && searches < maxSearches
 }
 
 // addBestOfNights replaces r.Best by the best seats that are free on all nights. held is the hold being changed, or nil.

@@ -111,22 +111,13 @@ func (eng *Engine) CheckIn(ctx context.Context, r CheckinRequest) (Checkin, erro
 	if err != nil {
 		return Checkin{}, err
 	}
-	return e.checkIn(ctx, ref, &r, cmd)
+	return e.checkIn(ctx, ref, &r, cmd, nil)
 }
 
-func (e *instance) checkIn(ctx context.Context, ref *catalog.Event, r *CheckinRequest, cmd *boxoffice.CheckIn) (Checkin, error) {
+// checkIn takes reconsider, which may be nil, as txn.Op.Reconsider.
+func (e *instance) checkIn(ctx context.Context, ref *catalog.Event, r *CheckinRequest, cmd *boxoffice.CheckIn, reconsider func(error) error) (Checkin, error) {
 	if !identityFrom(ctx).Reaches(ref.ID) {
 		return Checkin{}, ErrTicketForeign
-	}
-
-	if !r.ScannedAt.IsZero() {
-		if age := e.cfg.Clock.Wall().Sub(r.ScannedAt); age > maxScanAge || age < -maxScanLead {
-			return Checkin{}, input.Invalid("scanned_at", "must be within the last %d days: %s", maxScanAge/(24*time.Hour), ref.Settings.Format(r.ScannedAt))
-		}
-		if err := tickets.CheckPostponed(ref, r.ScannedAt); err != nil {
-			return Checkin{}, err
-		}
-		cmd.At = r.ScannedAt.UnixMilli()
 	}
 
 	if r.EventID != "" && r.EventID != ref.ID {
@@ -136,10 +127,20 @@ func (e *instance) checkIn(ctx context.Context, ref *catalog.Event, r *CheckinRe
 	// An offline scan is stored even if the ticket is already checked in, because another offline scanner may yet report an exit
 	// between the two scans. The commit then succeeds, so ReadBack leaves the conflict in duplicate.
 	var duplicate error
+	if !r.ScannedAt.IsZero() { // the scan has happened, so its upload may be tried again
+		ctx = txn.Resumable(ctx)
+	}
 	in, err := commit(ctx, txn.Op[Checkin]{
-		Event: ref, Key: idempotencyKey(ctx, "check-in", r.IdempotencyKey),
+		Event: ref, Key: idempotencyKey(ctx, "check-in", r.IdempotencyKey), Fields: []string{r.Ticket, strconv.FormatBool(r.Exit)},
+		Reconsider: reconsider,
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			cmd.Once = key.Hash // The log recognizes a retry by this hash.
+			if !r.ScannedAt.IsZero() {
+				if err := e.checkTimeOfScan(ref, r.ScannedAt); err != nil {
+					return nil, err
+				}
+				cmd.At = r.ScannedAt.UnixMilli()
+			}
 			if r.Exit {
 				return &boxoffice.CheckOut{CheckIn: *cmd}, nil
 			}
@@ -174,6 +175,13 @@ func (e *instance) checkIn(ctx context.Context, ref *catalog.Event, r *CheckinRe
 		},
 	})
 	return in, cmp.Or(err, duplicate)
+}
+
+func (e *instance) checkTimeOfScan(ref *catalog.Event, at time.Time) error {
+	if age := e.cfg.Clock.Wall().Sub(at); age > maxScanAge || age < -maxScanLead {
+		return input.Invalid("scanned_at", "must be within the last %d days: %s", maxScanAge/(24*time.Hour), ref.Settings.Format(at))
+	}
+	return tickets.CheckPostponed(ref, at)
 }
 
 func (e *instance) timeOfScan(r *CheckinRequest) time.Time {
@@ -312,19 +320,20 @@ func (e *instance) checkInPass(ctx context.Context, r *CheckinRequest, cmd *boxo
 
 	// A move gives a booking's tickets new codes, which this replica may lack. So if the ticket has ended, look it up again
 	// linearizably.
-	for range txn.MaxTries {
-		in, err := e.checkIn(ctx, night, r, cmd)
-		if !errors.Is(err, ErrTicketEnded) {
-			return in, err
+	tries := 0
+	return e.checkIn(ctx, night, r, cmd, func(rejection error) error {
+		tries++
+		if !errors.Is(rejection, ErrTicketEnded) || tries == txn.MaxTries {
+			return rejection
 		}
 		if err := txn.Read(WithConsistency(ctx, Linearizable), night, resolve); err != nil {
-			return Checkin{}, err
+			return err
 		}
 		if refusal != "" {
-			return Checkin{}, &PassError{refusal}
+			return &PassError{refusal}
 		}
-	}
-	return Checkin{}, ErrTicketEnded
+		return nil
+	})
 }
 
 // PassError says why a season pass does not admit to one of its nights.

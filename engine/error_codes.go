@@ -10,7 +10,6 @@ import (
 	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/engine/integration"
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
-	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/quota"
@@ -174,6 +173,7 @@ var errorKinds = []errcode.Entry{
 	permanent(ErrPaymentFailed, 422, "payment_failed", "The payment failed"),
 	permanent(ErrFeedReset, 410, "feed_reset", "The feed must be read from the beginning"),
 	permanent(ErrIdempotencyMismatch, 422, "idempotency_mismatch", "The idempotency key was used for a different request"),
+	permanent(ErrSuperseded, 409, "superseded", "A later request has replaced this one"),
 	permanent(ErrIdempotencyShare, 429, "idempotency_share_used", "The buyer has used too many idempotency keys"),
 	temporary(ErrIdempotencyFull, 503, "idempotency_full", "The idempotency key store is full"),
 	permanent(ErrUnknownNode, 404, "unknown_node", "No such node"),
@@ -216,14 +216,4 @@ func temporary(err error, status int, code, title string) errcode.Entry {
 	entry := permanent(err, status, code, title)
 	entry.Kind.Retryable = true
 	return entry
-}
-
-// init registers the error types that the log can store with all their fields: see ErrRemembered.
-func init() {
-	txn.RegisterRejections(
-		new(SpanUnavailableError), // It wraps another error of this list, and must come first, because the first match is stored.
-		new(SeatsUnavailableError), new(LimitError), new(OrphanError), new(PartOfWholeError), new(SaleOverError), new(EventCancelledError),
-		new(ClaimSizeError), new(TicketsMissingError), new(CheckedInError), new(PaymentRequiredError), new(PaymentFailedError),
-		new(TicketTypeError),
-	)
 }

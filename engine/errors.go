@@ -63,9 +63,10 @@ var (
 	ErrIdempotencyFull = inventory.ErrIdempotencyFull
 	// ErrIdempotencyShare means that a buyer has used up its own share of that store. It is also an ErrIdempotencyFull.
 	ErrIdempotencyShare = inventory.ErrKeyShare
-	// ErrRemembered marks a rejection as final. The request said that the caller had already taken the money (see [payment.Believer]
-	// and [Engine.Confirm]), so every retry gets the rejection too. No attempt of the request will take effect, so refund the money, or
-	// use a new key or hold. The error also matches its reason, such as ErrSeatsUnavailable.
+	// ErrRemembered marks a rejection as final: the log has it as the result for the request's idempotency key, or for the hold
+	// of a [Engine.Confirm]. No attempt of the request has taken effect or will, however late it arrives. So refund any money, or
+	// try again with a new key or hold. The error also matches its reason, such as ErrSeatsUnavailable. A claim's rejection is not
+	// remembered, and one that should have been but found no room has OutcomeUnknown.
 	ErrRemembered = inventory.ErrRemembered
 )
 

@@ -63,9 +63,10 @@ func (eng *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
 		Rejected: func(ref *catalog.Event, res *shard.Result) error {
 			return rejection(c.nightOr(ref, res.Event), res, nil)
 		},
-		ReadBack: func(ref *catalog.Event, res *shard.Result) (Hold, error) { return readChangedHold(ctx, ref, n, res) },
+		Reconsider: searchAgain(r.Best),
+		ReadBack:   func(ref *catalog.Event, res *shard.Result) (Hold, error) { return readChangedHold(ctx, ref, n, res) },
 	}
-	h, err := retrySearch(r.Best, func() (Hold, error) { return commit(ctx, op) })
+	h, err := commit(ctx, op)
 	if err == nil && r.Override {
 		e.warnOfOverride(ctx, &h)
 	}

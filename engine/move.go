@@ -72,10 +72,11 @@ func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, err
 	// A rejected request may be the retry of a move that its payment has already bought.
 	op := txn.Op[shard.Result]{
 		Event: ref, Key: idempotencyKey(ctx, "move", r.IdempotencyKey), Fields: r.fields(),
-		Prepaid:  change.Prepaid,
-		ReadBack: func(_ *catalog.Event, res *shard.Result) (shard.Result, error) { return *res, nil },
+		Prepaid:    change.Prepaid,
+		Reconsider: searchAgain(r.Best),
+		ReadBack:   func(_ *catalog.Event, res *shard.Result) (shard.Result, error) { return *res, nil },
 	}
-	res, err := retrySearch(r.Best, func() (shard.Result, error) { return changeTickets(ctx, e, change, nil, op) })
+	res, err := changeTickets(ctx, e, change, nil, op)
 	if replicas.IsRejection(err) {
 		return e.movedBefore(ctx, ref, change, err)
 	}

@@ -62,8 +62,9 @@ func TestRejectionOfAPrepaidMoveIsFinal(t *testing.T) {
 		t.Errorf("first %v, then %#v", byLog, taken)
 	}
 	wantRefusal(t, "once the seat exists", move("node", "D-1", "external", paidAtTheShop), engine.ErrUnknownSeat)
-	wantRefusal(t, "another request", move("log", "A-2", "external", paidAtTheShop), engine.ErrIdempotencyMismatch)
-	noError(t, move("card", "A-1", "sandbox", nil))
+	wantRefusal(t, "a payment that is yet to be made", move("card", "A-1", "sandbox", nil), engine.ErrRemembered)
+	noError(t, move("log", "A-2", "sandbox", nil))
+	wantRefusal(t, "once another request has the key", move("log", "A-1", "external", paidAtTheShop), engine.ErrIdempotencyMismatch)
 }
 
 // TestRejectionAndDelayedAttempt: whichever of the two the log has first decides about the other.

@@ -93,7 +93,7 @@ const maxPerNight = 50
 
 // ChangeSeries changes the selected nights one after the other, each as the operation on a single event does. A night that rejects
 // the change does not stop the others. After an error with OutcomeUnknown some nights may have changed: retry. A retry with the
-// idempotency key changes no night twice, and tries the rejected ones again.
+// idempotency key changes no night twice, and gets the same rejections.
 //
 // Errors: ErrUnknownEvent, also for a named night that is not in the series or the caller's scope; *InvalidError;
 // ErrTooManyVouchers; idempotency errors; and consensus errors.

@@ -72,7 +72,8 @@ var retriedElsewhere = []string{
 	"rotateGuestSecret", "putChart", "deleteChart", "deleteEvent", "release", "leaveWaitlist", "joinQueue", "takeOverPlaces", "leaveQueue", "verifyAdmission", "setRoom",
 	"invite", "withdrawInvitation", "createVenueWebhook", "rotateVenueWebhookSecret", "recordDispute", "erase", "saveDraft", "deleteDraft",
 	"refundKept", "correctTender", "resendMail", "addStaff", "setRequest", "withdrawRequest", "acceptHold", "startRenewals", "removeNetwork",
-	"reportHealth", "assign",
+	"reportHealth", "assign", "cancelEvent", "putPackage", "deletePackage", "closeTill", "changeVenueWebhook", "deleteVenueWebhook",
+	"setVenueOrigins", "changeStaff", "removeStaff", "setVenueProfile", "setVenueLogo", "deleteVenueLogo", "setVenueQuota",
 }
 
 // rename moves the event to a new version of its chart, in which seat i has another id, and the area and a category other names.

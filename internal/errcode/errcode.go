@@ -2,6 +2,9 @@
 // engine.Retryable.
 package errcode
 
+// TryAnew ends the text of a stored rejection, when a later attempt gets it.
+const TryAnew = " (an earlier attempt with this idempotency key got this response: to try again, use a new key)"
+
 type Kind struct {
 	Status    int
 	Code      string
@@ -18,6 +21,12 @@ type Entry struct {
 type Carrier interface {
 	error
 	ErrorKind() Kind
+}
+
+// Partial is an error that can tell whether earlier steps of its write have taken effect.
+type Partial interface {
+	error
+	IsPartial() bool
 }
 
 // Redacted is a fault of this node, such as a failed disk, whose own text is only for operators.

@@ -65,6 +65,11 @@ type Node[Place any] interface {
 	// ErrNoWaitingRoom, ErrDrawNotDone, read errors.
 	DrawChunk(ctx context.Context, eventID, drawID string, chunk int) ([]byte, error)
 
+	// BeginAttempt makes the rejection of a write final for all attempts with this idempotency key, which may be empty. It fails
+	// if an earlier attempt has decided the response. Otherwise the caller must make the write with the returned context, and pass its
+	// error, which may be nil, through end.
+	BeginAttempt(ctx context.Context, idempotencyKey string, w Write) (_ context.Context, end func(error) error, _ error)
+
 	// TrustsCaller reports whether a method is a payment.Believer, and so only for operators.
 	TrustsCaller(method string) bool
 	SandboxIsLocal() bool

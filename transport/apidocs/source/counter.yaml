@@ -177,6 +177,8 @@ paths:
 
         The same request by the same caller returns the first closing, so it is safe to retry. If somebody else has closed the till
         meanwhile, the response is 409 [`till_closed`](/docs/api/errors#till_closed).
+      parameters:
+      - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
         content:

@@ -18,6 +18,13 @@ idempotency_mismatch:
   group: Requests
   cause: 'The `Idempotency-Key` has already been used with a different body.'
   do: 'Use a new key for each new order. Reuse a key only to [retry](/docs/api/#idempotency) the same request.'
+superseded:
+  status: 409
+  title: A later request has replaced this one
+  group: Requests
+  of: write
+  cause: 'An earlier attempt with this `Idempotency-Key` set a value, such as the role of a member of staff, and another request has changed it since. The `outcome` is `applied`.'
+  do: 'Nothing. To set the value again, use a new `Idempotency-Key`.'
 idempotency_full:
   status: 503
   title: The idempotency key store is full
@@ -257,8 +264,9 @@ event_deleted:
   status: 409
   title: The event has been deleted since
   group: Events and charts
-  cause: 'An earlier request with this `Idempotency-Key` created the event, and it was deleted in the last 24 hours.'
-  do: 'To create the event again, use a new `Idempotency-Key`.'
+  of: write
+  cause: 'An earlier request with this `Idempotency-Key` created or changed the event, and it was deleted in the last 24 hours.'
+  do: 'To create the event again, or to change a new one with the same id, use a new `Idempotency-Key`.'
 event_in_use:
   status: 409
   title: The event cannot be deleted

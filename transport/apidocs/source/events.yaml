@@ -329,6 +329,7 @@ paths:
         - With `"dry_run":true`, nothing changes, and `cancellation` in the response says what would be cancelled and refunded.
       parameters:
       - {name: event_id, in: path, required: true, schema: {$ref: '#/components/schemas/EventID'}, example: 'metalist:2030-05-02:19:30'}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
         content:

@@ -92,7 +92,7 @@ paths:
       description: |
         Changes the fields that you send. The webhook keeps its secret, its position and its dead letters, even with a new `url`.
         Any change, including `{}`, ends the current backoff and resumes delivery after a 410.
-      parameters: [*venue, *id]
+      parameters: [*venue, *id, {$ref: '#/components/parameters/IdempotencyKey'}]
       requestBody:
         required: true
         content:
@@ -108,7 +108,7 @@ paths:
       x-right: make
       summary: Delete a webhook
       description: Stops delivery and discards the dead letters. A message that is in flight may still arrive.
-      parameters: [*venue, *id]
+      parameters: [*venue, *id, {$ref: '#/components/parameters/IdempotencyKey'}]
       responses:
         '204': {description: The webhook is deleted}
       x-errors: [forbidden, unknown_webhook]
@@ -220,7 +220,7 @@ paths:
         Replaces the list. Pages of these origins may call the API and open the websocket. Whatever key or token such a page sends
         counts only for [the venues that allow its origin](/docs/operations/security#origins-of-a-venue); at other venues the page
         sees only what is public.
-      parameters: [*venue]
+      parameters: [*venue, {$ref: '#/components/parameters/IdempotencyKey'}]
       requestBody:
         required: true
         content:

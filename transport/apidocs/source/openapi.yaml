@@ -65,30 +65,37 @@ info:
     ## Idempotency
 
     To retry a write safely, send an `Idempotency-Key` of 1 to 128 printable ASCII characters. A request with the same key and body
-    returns the original response, on any node and across failovers. Reusing the key with a different body returns 422
-    [`idempotency_mismatch`](/docs/api/errors#idempotency_mismatch). Idempotency keys are scoped to the caller, the operation and
-    the event. A caller is identified by the name of the API key in `Authorization`, and a buyer also by its `sub`. A retry
-    therefore still gets the original response if the API key has been replaced by one with the same name, or did not exist at the
-    first attempt.
+    returns the original response, on any node and across failovers. Reusing the key of a successful request with a different body
+    returns 422 [`idempotency_mismatch`](/docs/api/errors#idempotency_mismatch). Idempotency keys are scoped to the caller, the
+    operation and the event. A caller is identified by the name of the API key in `Authorization`, and a buyer also by its `sub`. A
+    retry therefore still gets the original response if the API key has been replaced by one with the same name, or did not exist at
+    the first attempt.
 
     | write | idempotency key |
     |---|---|
     | hold, extend, release, book, cancel, block | is remembered for 24 hours |
     | create an event | returns the same event indefinitely, or 409 [`event_deleted`](/docs/api/errors#event_deleted) for 24 hours after its deletion. A different key, or none, gets 409 [`event_exists`](/docs/api/errors#event_exists) |
     | delete an event, a chart or a draft | is remembered for 24 hours, so a retry does not delete a new one with the same id |
-    | store a chart, waiting room requests | is accepted but not needed |
+    | store a chart, or set a package, a waiting room, a venue's profile or its quota | is remembered for 24 hours. A retry that would undo a later change gets 409 [`superseded`](/docs/api/errors#superseded) |
+    | a buyer's requests to a waiting room | is accepted but not needed |
 
     A retry gets the original status and ids whatever has changed since: seats that were renamed or removed, prices, vouchers, ticket
     types, a moved booking, a cancelled event. A booking, an event or an entry in the response is shown as it is at the retry, except
     that `POST /v1/bookings` keeps its first `status` and `payment_status`, even after a cancellation. A retried claim says
-    `held`, even if the hold has ended. Read the booking or the hold before you act on its status. The keys of an event end when it
-    is deleted.
+    `held`, even if the hold has ended. Read the booking or the hold before you act on its status. The retry of a change to an event
+    that has been deleted since gets 409 [`event_deleted`](/docs/api/errors#event_deleted), even if a new event has its id.
 
-    Rejections are not remembered, because the same request may succeed later. The exceptions are a declined payment and
-    [prepaid requests](#prepaid-requests).
+    **A rejection is as final as a success.** It is logged, has `"remembered":true`, and stays the response to that request and key for
+    24 hours. An earlier attempt that was delayed in a proxy or in another node can then no longer take effect. To try the same
+    request again, use a new key. A corrected request may keep its key. The retry of a buyer's request gets the `code` without the
+    other fields. Claims and joining a waiting room are not logged, since a stray hold or place expires.
 
-    **401, 429 and 503 tell nothing about earlier attempts**, and neither does a 403 or 404 for a caller that has lost access or needs
-    a bot check. Their `outcome` is that of this attempt alone. Retry with the same key until you get another response.
+    A rejection has the `outcome` `unknown` if it could not be logged, or if another attempt is still running. It has `applied` if an
+    earlier attempt took effect, as when a deletion is retried.
+
+    **An error with `"retryable":true` tells nothing about earlier attempts.** Neither do 401 and 429, nor a 403 or 404 for a caller
+    that has lost access or needs a bot check. Their `outcome` is that of this attempt alone. Retry with the same key until you get
+    another response.
 
     An event remembers up to 1,048,576 keys. Buyers' tokens share three quarters of them, so the rest is always there for API keys.
     One buyer may have 1,024 keys in an event, or 32 while buyers together have half of all keys. Beyond that, the buyer's writes
@@ -99,13 +106,13 @@ info:
     The share also bounds what a buyer can leave behind without a result. Each of these counts as one key, with or without an
     `Idempotency-Key`: a payment, each further attempt to pay for the same hold, each full KiB of names and metadata in an order,
     joining a waiting list, a change of a hold, and a change to a resale. A multi-event reservation can count as two, or as one if it
-    is rejected. Changes of holds get `idempotency_share_used` at three quarters of the share, so that the buyer can still pay.
+    is rejected. At three quarters of the share, changes of holds get `idempotency_share_used` and rejections are no longer logged, so
+    that the buyer can still pay.
 
     ### Prepaid requests
 
     A booking or a move is prepaid if its payment method says that you have already taken the money, as `external` does. If it has an
-    `Idempotency-Key` and is rejected, the rejection is logged and stays the key's response for 24 hours, with `"retryable":false`. An
-    earlier attempt that was delayed in a proxy or in another node can then no longer take effect. To try again, use a new key.
+    `Idempotency-Key`, every rejection is final, even `payment_in_progress`. One that cannot be logged is replaced by a 503.
 
     A booking with the same hold, method and `reference` as an earlier one gets that booking, with any key or none, and however old it is.
     If the earlier request is still in flight, it waits for the result. It changes nothing, even if its order details differ. As with
@@ -123,9 +130,6 @@ info:
     | [`already_booked`](/docs/api/errors#already_booked) | Read the booking in `booking_id`. The hold was paid with another reference or another `amount`, and the buyer has the seats. Or the reference has bought the booking. Or it has bought a move, but with another `amount` or to other tickets than the booking has now. Refund only a second payment |
     | [`idempotency_mismatch`](/docs/api/errors#idempotency_mismatch) | Send the request with a new key |
     | Of a booking that got 202 more than 24 hours ago | Search the [holder's bookings](/docs/api/bookings#list-bookings) for your reference, since a late payment books a new hold |
-
-    A malformed payment or order, and a booking's wrong `amount`, are rejected at every attempt. They are not logged, so you can correct them
-    under the same key. A move's price can change, so correcting its `amount` needs a new key.
 
     ## Conditional writes
 
@@ -302,7 +306,7 @@ components:
         |---|---|---|
         | `not_applied` | had no effect | |
         | `unknown` | may have taken effect, in whole or in part: its result was lost, a later step of it failed, or the error is a 500 | retry it on any node with the same `Idempotency-Key`. A node that is waiting for a leader retries the write itself |
-        | `applied` | took effect, but the response could not be made | read the result, or retry with the same `Idempotency-Key` |
+        | `applied` | took effect, but the response could not be made, or this is a retry that its own effect has made impossible | read the result, or retry with the same `Idempotency-Key` |
       required: [type, title, status, detail, code, retryable]
       properties:
         type: {type: string, const: 'about:blank'}
@@ -313,6 +317,7 @@ components:
         help: {type: string, format: uri-reference, description: A link to this error's entry on this page.}
         retryable: {type: boolean, description: Whether the same request may succeed if retried shortly.}
         outcome: {type: string, enum: [not_applied, unknown, applied], description: 'For writes: whether the write took effect.'}
+        remembered: {type: boolean, const: true, description: 'The rejection is [final](/docs/api/#idempotency): no attempt of the request has taken effect or will. To try again, use a new `Idempotency-Key`.'}
         field: {type: string, description: 'The invalid field, parameter or header.'}
         subcode:
           type: string

@@ -33,6 +33,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/NightID'}
       - {$ref: '#/components/parameters/PackageName'}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
         content:
@@ -55,6 +56,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/NightID'}
       - {name: name, in: path, required: true, schema: {type: string}, example: spring}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
       responses:
         '204': {description: The series has no such package now.}
       x-errors: [unknown_event, settings_changed]

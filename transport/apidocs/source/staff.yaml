@@ -63,6 +63,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/OperatorThere'}
       - {name: staff_id, in: path, required: true, schema: {type: string}, example: stf_5d1c07a9e3b2f8406c7a91de}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
         content:
@@ -88,6 +89,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/OperatorThere'}
       - {name: staff_id, in: path, required: true, schema: {type: string}, example: stf_5d1c07a9e3b2f8406c7a91de}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
       responses:
         '204': {description: The person is removed and signed out}
       x-errors: [unknown_staff, not_found]

@@ -59,6 +59,7 @@ paths:
         venue has no published event. Up to 5,000 venues can have one.
       parameters:
       - {name: venue_id, in: path, required: true, schema: {type: string, pattern: '^[A-Za-z0-9._-]{1,64}$'}, example: metalist}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
         content:
@@ -107,6 +108,7 @@ paths:
         whatever the `Content-Type`. Other formats are rejected, because not all mail programs show them. Errors name the field `logo`.
       parameters:
       - {name: venue_id, in: path, required: true, schema: {type: string, pattern: '^[A-Za-z0-9._-]{1,64}$'}, example: metalist}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
         content:
@@ -127,6 +129,7 @@ paths:
       description: Succeeds for a venue without a logo too.
       parameters:
       - {name: venue_id, in: path, required: true, schema: {type: string, pattern: '^[A-Za-z0-9._-]{1,64}$'}, example: metalist}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
       responses:
         '204': {description: The venue has no logo}
   /v1/venues/{venue_id}/usage:
@@ -166,6 +169,7 @@ paths:
         caller, including admins. What the venue already has is kept, even above the new limit.
       parameters:
       - {name: venue_id, in: path, required: true, schema: {type: string, pattern: '^[A-Za-z0-9._-]{1,64}$'}, example: metalist}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
         content:

@@ -16,7 +16,7 @@ func (a *API) chartRoutes() []Route {
 	remove := dispatch.WithoutResult(a.Engine.DeleteChart)
 	return []Route{
 		dispatch.Define("GET", "/v1/charts", access.Read, scope.None, readChartFilter, a.Engine.Charts, dispatch.OK).Costly(),
-		dispatch.Define("PUT", "/v1/charts/{chart_id}", access.Make, uploadInScope, readChartUpload, a.putChart, chartReply).Long(),
+		dispatch.Define("PUT", "/v1/charts/{chart_id}", access.Make, uploadInScope, readChartUpload, a.putChart, chartReply).Long().Replaces(),
 		a.cached("/v1/charts/{chart_id}", a.wantChart),
 		dispatch.Define("DELETE", "/v1/charts/{chart_id}", access.Make, scope.Chart, readChartDeletion, remove, dispatch.NoContent).Costly(),
 		dispatch.Define("GET", "/v1/charts/{chart_id}/versions", access.Read, scope.Chart, readVersionFilter, a.Engine.ChartVersions, dispatch.OK).Costly(),

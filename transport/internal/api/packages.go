@@ -22,8 +22,8 @@ func (a *API) packageRoutes() []Route {
 	e := a.Engine
 	return []Route{
 		dispatch.Define("GET", "/v1/events/{event_id}/packages", access.See, scope.None, dispatch.ReadID("event_id"), e.Packages, dispatch.OK).Costly().Then(shareWithVisitors),
-		dispatch.Define("PUT", packagePath, access.Make, scope.Event, readPackage, e.PutPackage, dispatch.OK).Costly(),
-		dispatch.Define("DELETE", packagePath, access.Make, scope.Event, readPackageID, dispatch.WithoutResult(e.DeletePackage), dispatch.NoContent).Costly(),
+		dispatch.Define("PUT", packagePath, access.Make, scope.Event, readPackage, e.PutPackage, dispatch.OK).Costly().Replaces(),
+		dispatch.Define("DELETE", packagePath, access.Make, scope.Event, readPackageID, dispatch.WithoutResult(e.DeletePackage), dispatch.NoContent).Costly().Replaces(),
 		a.cached(packagePath+"/seats", a.wantPackageSeats),
 		dispatch.Define("POST", packagePath+"/seats", access.Buy, scope.Event, readPackageChannel, a.packageChannelSeats, channelSeatsReply).Unaudited().Costly().ForRenewalLinks(),
 	}

@@ -14,7 +14,7 @@ func (a *API) quotaRoutes() []Route {
 	quotas := a.Engine.Admin().Quotas()
 	return []Route{
 		dispatch.Define("GET", "/v1/venues/{venue_id}/usage", access.Read, scope.Venue, dispatch.ReadID("venue_id"), quotas.Usage, dispatch.OK).Costly(),
-		dispatch.Define("PATCH", "/v1/venues/{venue_id}/quota", access.Govern, scope.Venue, readQuotaChange, quotas.Set, dispatch.OK),
+		dispatch.Define("PATCH", "/v1/venues/{venue_id}/quota", access.Govern, scope.Venue, readQuotaChange, quotas.Set, dispatch.OK).Replaces(),
 	}
 }
 

@@ -20,7 +20,7 @@ func (a *API) roomRoutes() []Route {
 	const path = "/v1/events/{event_id}/room"
 	return []Route{
 		dispatch.Define("GET", path, access.Read, scope.Event, readLine, a.Engine.Rooms().Room, roomReply),
-		dispatch.Define("PATCH", path, access.Run, scope.Event, readRoomChange, a.changeRoom, roomReply),
+		dispatch.Define("PATCH", path, access.Run, scope.Event, readRoomChange, a.changeRoom, roomReply).Replaces(),
 		dispatch.Define("GET", path+"/demand", access.Read, scope.Event, readLine, a.Engine.Rooms().RoomDemand, dispatch.OK),
 		dispatch.Define("GET", path+"/draw", access.See, scope.None, readLine, a.Engine.Rooms().DrawOf, drawReply),
 		dispatch.Define("GET", path+"/entrants", access.See, scope.None, readLineOnly, a.entrants, dispatch.AsIs).Long(),

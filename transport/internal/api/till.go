@@ -30,7 +30,7 @@ func (a *API) tillRoutes() []Route {
 		dispatch.Define("GET", "/v1/till/report", access.Read, scope.None, readTillReport, t.report, dispatch.AsIs).Costly(),
 		dispatch.Define("GET", "/v1/till/closings", access.Read, scope.None, readTillClosings, t.closings, dispatch.AsIs).Costly(),
 		// A closing is itself an entry of the audit log.
-		dispatch.Define("POST", "/v1/till/closings", access.Run, scope.None, readTillClose, t.Close, tillClosed).Costly().Unaudited(),
+		dispatch.Define("POST", "/v1/till/closings", access.Run, scope.None, readTillClose, t.Close, tillClosed).Costly().Unaudited().Remembered(),
 	}
 }
 

@@ -22,10 +22,10 @@ func (a *API) venueRoutes() []Route {
 	office := a.Backend.Office
 	return []Route{
 		a.cached(profile, a.wantProfile).Then(currentForKnownCallers),
-		dispatch.Define("PUT", profile, access.Make, scope.Venue, readProfile, office.SetVenueProfile, dispatch.OK),
+		dispatch.Define("PUT", profile, access.Make, scope.Venue, readProfile, office.SetVenueProfile, dispatch.OK).Replaces(),
 		a.cached(logo, a.wantLogo),
-		dispatch.Define("PUT", logo, access.Make, scope.Venue, readLogo, a.setLogo, dispatch.OK).Long(),
-		dispatch.Define("DELETE", logo, access.Make, scope.Venue, readChangedVenue, dispatch.WithoutResult(office.DeleteVenueLogo), dispatch.NoContent),
+		dispatch.Define("PUT", logo, access.Make, scope.Venue, readLogo, a.setLogo, dispatch.OK).Long().Replaces(),
+		dispatch.Define("DELETE", logo, access.Make, scope.Venue, readChangedVenue, dispatch.WithoutResult(office.DeleteVenueLogo), dispatch.NoContent).Replaces(),
 	}
 }
 

@@ -95,6 +95,7 @@ func (r *Request) readJSON(limit int64) (_ *request.Fields, err error) {
 }
 
 func parse[Text string | []byte](r *Request, text Text) (*request.Fields, error) {
+	noteBody(r, text)
 	if len(text) > largeBody {
 		if err := r.takeWriteTurn(); err != nil {
 			return nil, err
@@ -112,6 +113,7 @@ func (r *Request) RawBody(limit int64, timeout time.Duration) (body []byte, ok b
 		return nil, false
 	}
 	body, r.input.err = r.readBody(limit, timeout)
+	noteBody(r, body)
 	return body, r.input.err == nil
 }
 

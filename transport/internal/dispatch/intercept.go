@@ -98,7 +98,10 @@ func (r *Request) intercept(in, out any, do func() error) error {
 		if err := r.checkCondition(); err != nil {
 			return err
 		}
-		return do()
+		if err := r.beginAttempt(); err != nil {
+			return err
+		}
+		return r.endAttempt(do())
 	})
 }
 

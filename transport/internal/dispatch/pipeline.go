@@ -64,6 +64,7 @@ func (p *Pipeline) respond(r *Request) (Response, error) {
 	r.addBotSolutionToContext()
 	r.audit.enabled = route.audited
 	r.audit.mayCarry = route.carriesAudit
+	r.attempt.route = route
 
 	if err := r.waitForCapacity(route); err != nil {
 		return Response{}, err

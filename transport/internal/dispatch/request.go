@@ -77,9 +77,10 @@ type Request struct {
 	upload      bool
 	costlyWrite bool // the write must wait for a turn
 
-	input input
-	cause error // for the log: the cause of an internal error, or of a response that was cut off
-	audit auditNote
+	input   input
+	cause   error // for the log: the cause of an internal error, or of a response that was cut off
+	audit   auditNote
+	attempt attemptNote
 
 	peek *serving.Peek // lasts until the interceptor is called; nil without one
 

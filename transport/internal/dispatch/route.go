@@ -37,6 +37,7 @@ func Define[In, Out any](method, pattern string, permission access.Right, scope 
 		} else if err == nil {
 			if err = r.beforeCall(); err == nil {
 				out, err = call(r.Context(), in)
+				err = r.endAttempt(err)
 			}
 		}
 		if suspended, ok := err.(*suspension[Out]); ok {
@@ -94,7 +95,10 @@ func (r *Request) beforeCall() error {
 	if err := r.checkCondition(); err != nil {
 		return err
 	}
-	return r.takeTurnIfCostlyWrite()
+	if err := r.takeTurnIfCostlyWrite(); err != nil {
+		return err
+	}
+	return r.beginAttempt()
 }
 
 func (r *Request) checkCondition() error {
@@ -118,6 +122,8 @@ type Route struct {
 	costly       bool
 	audited      bool
 	carriesAudit bool
+	remembered   bool
+	replaces     bool
 	exemptions   exemptions
 	etag         func(*Request) (string, error) // returns the current ETag of a GET route; may be nil
 	handle       func(*Request) (Response, error)

@@ -33,6 +33,14 @@ type Problem struct {
 }
 
 func Of(err error) *Problem {
+	p := ofReason(err)
+	if errors.Is(err, engine.ErrRemembered) {
+		return p.asRemembered(err)
+	}
+	return p
+}
+
+func ofReason(err error) *Problem {
 	if p, ok := errors.AsType[*Problem](err); ok {
 		return p
 	}

@@ -31,6 +31,9 @@ var subjects = map[string]func(r *dispatch.Request, id string) error{
 			return err
 		}
 		_, err := r.Backend.SeatVersion(r.Context(), id)
+		if errors.Is(err, engine.ErrUnknownEvent) { // the event may be created before a late attempt arrives
+			return r.RejectInAttempt(err)
+		}
 		return err
 	},
 	"venue_id": func(r *dispatch.Request, id string) error { return CheckVenues(r.Caller.Identity, id) },

@@ -13,8 +13,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Commit performs a write other than a claim. All attempts with the same idempotency key get the result of the first. explain
-// converts a rejection by the log to the caller's error.
+// Commit performs a write other than a claim. All attempts with the same idempotency key get the result of the first, even if
+// that is a rejection. explain converts a rejection by the log to the caller's error.
 func Commit[T any](ctx context.Context, op Op[T], explain func(*catalog.Event, *shard.Result) error) (T, error) {
 	var none T
 
@@ -23,21 +23,42 @@ func Commit[T any](ctx context.Context, op Op[T], explain func(*catalog.Event, *
 		return none, err
 	}
 
-	result, err := op.decide(ctx, &request)
-	if err != nil {
-		return op.endFailedAttempt(ctx, &request, err)
-	}
-	if result.Err == nil {
-		return op.respond(ctx, request.Event, &result)
+	if ctx.Value(resumableKey{}) != nil {
+		request.Remember = false
 	}
 
-	// A prepaid request's rejection must be stored. The log rejects the retry of such a request with ErrRemembered.
-	rejection := op.explainRejection(request.Event, &result, explain)
-	if request.Prepaid || result.Err == inventory.ErrRemembered {
-		return op.endFailedAttempt(ctx, &request, rejection)
+	for {
+		result, err := op.decide(ctx, &request)
+		switch {
+		case err != nil:
+			return op.endFailedAttempt(ctx, &request, err)
+		case result.Err == nil:
+			return op.respond(ctx, request.Event, &result)
+		case result.Err == inventory.ErrRemembered:
+			return op.endFailedAttempt(ctx, &request, result.Err)
+		}
+
+		rejection := op.explainRejection(request.Event, &result, explain)
+		if op.Reconsider != nil {
+			rejection = op.Reconsider(rejection)
+		}
+		switch {
+		case rejection == nil:
+			continue
+		case request.remembers(rejection):
+			return op.endFailedAttempt(ctx, &request, rejection)
+		}
+		return none, rejection
 	}
-	return none, rejection
 }
+
+// Resumable keeps Commit from remembering rejections. It is for the steps of a request that a retry with the same key must be able to
+// complete.
+func Resumable(ctx context.Context) context.Context {
+	return context.WithValue(ctx, resumableKey{}, true)
+}
+
+type resumableKey struct{}
 
 // endFailedAttempt gives all attempts of a request the same response.
 func (op *Op[T]) endFailedAttempt(ctx context.Context, request *Request, failure error) (T, error) {

@@ -74,6 +74,7 @@ func (k *Key) For(event *catalog.Event, fields ...string) (key inventory.Key, fo
 func (k *Key) Request(event *catalog.Event, prepaid bool) (r Request, err error) {
 	r.Event = event
 	if k.Value != "" {
+		r.Remember = true
 		r.Prepaid = prepaid
 		r.Key.Hash, r.Former, err = k.Hash(event)
 	}

@@ -43,6 +43,9 @@ type Op[T any] struct {
 
 	// Rejected may return a more specific error for a rejection by the log, or nil. It reads the state behind the rejection with Cause.
 	Rejected func(event *catalog.Event, res *shard.Result) error
+	// Reconsider, if not nil, sees a rejection by the log before it becomes final. It returns the error to report, or nil to
+	// build and propose the command again.
+	Reconsider func(rejection error) error
 	// Result builds the response from the command's result alone.
 	Result func(res *shard.Result) T
 	// ReadBack builds the response from the state, instead of Result. It runs once this replica has applied the command. Its

@@ -18,8 +18,11 @@ type Request struct {
 	Event  *catalog.Event
 	Key    inventory.Key // zero if the request has no key
 	Former *[16]byte     // see Key.Hash
-	// Prepaid means that the caller has taken money, and will refund it after a rejection. So a rejection is logged as the key's
-	// result: an attempt that still waits in another node must not succeed later.
+	// Remember makes a rejection the key's result in the log, so that an attempt that still waits in another node cannot succeed
+	// later. Only claims do without: a stray hold expires.
+	Remember bool
+	// Prepaid means that the caller has taken money, and will refund it after any rejection. So even one that a retry could
+	// overcome is remembered, and none is reported that the log has not stored.
 	Prepaid bool
 
 	unresolved bool // see Key.SetNumberedFields
@@ -58,7 +61,7 @@ func (r *Request) Recall(result *shard.Result) (known bool) {
 }
 
 // AgreeOnResult decides the response after an attempt has failed with cause. It returns the result of another attempt if there is
-// one, and otherwise the error, which it first logs if the request is prepaid.
+// one, and otherwise the error, which it first logs if the request is to remember it.
 //
 // If cause comes from this node's own checks, they must have run on a replica that had caught up with the leader, as in Confirm.
 func (r *Request) AgreeOnResult(ctx context.Context, cause error) (result shard.Result, err error) {
@@ -76,18 +79,12 @@ func (r *Request) AgreeOnResult(ctx context.Context, cause error) (result shard.
 		if result.Err == inventory.ErrIdempotencyMismatch && r.unresolved {
 			return result, cause
 		}
-	case !r.Prepaid:
+	case !r.remembers(cause):
 		return result, cause
 	default:
-		// Another attempt may still reach the log first.
-		const retryable = true
-		reason := encodeRejection(cause)
-		result, err = r.Propose(ctx, &shard.Reject{Event: r.Event.No, Key: r.Key, Reason: reason}, retryable)
+		result, err = r.reject(ctx, cause)
 		if err != nil {
 			return result, err
-		}
-		if storedNow := result.Err == nil && !result.Replayed; storedNow {
-			return result, decodeRejection(reason) // not cause itself, so that this attempt and its retries get the same error
 		}
 	}
 
@@ -95,6 +92,45 @@ func (r *Request) AgreeOnResult(ctx context.Context, cause error) (result shard.
 		return result, r.remembered(ctx)
 	}
 	return result, result.Err
+}
+
+func (r *Request) remembers(rejection error) bool {
+	return r.Prepaid || r.Remember && claimsToBeFinal(rejection)
+}
+
+// reject logs cause as the key's result, and returns it as the error. If another attempt reaches the log first, it returns that
+// attempt's result instead.
+func (r *Request) reject(ctx context.Context, cause error) (result shard.Result, err error) {
+	hasRoom, hasRoomForDetails := r.roomForRejection()
+	if !hasRoom && !r.Prepaid {
+		return result, replicas.MaybeApplied(cause)
+	}
+	cmd := &shard.Reject{Event: r.Event.No, Key: r.Key, Reason: encodeShortRejection(cause)}
+	if hasRoomForDetails {
+		cmd.Reason = encodeRejection(cause)
+	}
+
+	const retryable = true
+	result, err = r.Propose(ctx, cmd, retryable)
+	switch {
+	case err != nil:
+		return result, err
+	case result.Err == nil && !result.Replayed:
+		return result, Final(cause)
+	case errors.Is(result.Err, inventory.ErrIdempotencyFull) && !r.Prepaid:
+		return result, replicas.MaybeApplied(cause)
+	}
+	return result, nil
+}
+
+func (r *Request) roomForRejection() (short, long bool) {
+	short = true                                                                      // if this replica lacks the event, the log decides
+	_ = Event(r.Event.Replicas, r.Event.Group, r.Event.No, func(state *shard.State) { // a stopped replica fails the next step
+		if event := state.Live(r.Event.No); event != nil {
+			short, long = event.RoomForRejection(&r.Key)
+		}
+	})
+	return short, long
 }
 
 func (r *Request) remembered(ctx context.Context) error {
@@ -106,12 +142,20 @@ func (r *Request) remembered(ctx context.Context) error {
 	var reason []byte
 	group := target.Replicas.Reader(target.Group)
 	err := group.View(func(state *shard.State) {
-		event := state.Event(target.No)
-		key := state.KnownKey(group.Now(), target.No, r.Key, r.Former)
-		reason = event.Rejection(key.Hash)
+		if event := state.Event(target.No); event != nil {
+			key := state.KnownKey(group.Now(), target.No, r.Key, r.Former)
+			reason = event.Rejection(&key)
+		}
 	})
 	if err != nil {
 		return err
 	}
-	return decodeRejection(reason)
+
+	switch {
+	case reason == nil: // the key has served another request since, or the command had no fingerprint, as a check-in's
+		return inventory.ErrIdempotencyMismatch
+	case r.Prepaid: // the caller refunds the payment, and does not try again
+		return decodeRejection(reason)
+	}
+	return replayRejection(reason)
 }

@@ -1,0 +1,146 @@
+package transport
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/usherhq/usher/internal/errcode"
+)
+
+const (
+	lateKey = "Idempotency-Key: late"
+	newKey  = "Idempotency-Key: new"
+)
+
+// refusedWrite is a write that is rejected until unblock has run.
+type refusedWrite struct {
+	method, path, body string
+	status             int
+	code               string
+	unblock            func()
+}
+
+func (h *testServer) releasing(holdID string) func() {
+	return func() { h.delete("/v1/reservations/" + holdID).is(204) }
+}
+
+var refusedWrites = map[string]func(h *testServer) refusedWrite{
+	"move": func(h *testServer) refusedWrite {
+		booking := h.pay(h.hold("s0")).is(201).location()
+		return refusedWrite{"POST", booking + "/move", `{"seats":{"s0":"s2"}}`, 409, "seats_unavailable", h.releasing(h.hold("s2"))}
+	},
+	"block": func(h *testServer) refusedWrite {
+		return refusedWrite{"POST", hallPath + "/seats", `{"seat_ids":["s2"],"action":"block"}`, 409, "seats_unavailable", h.releasing(h.hold("s2"))}
+	},
+	"change of a hold": func(h *testServer) refusedWrite {
+		return refusedWrite{"PATCH", "/v1/reservations/" + h.hold("s0"), `{"seat_ids":["s2"]}`, 409, "seats_unavailable", h.releasing(h.hold("s2"))}
+	},
+	"check-in": func(h *testServer) refusedWrite {
+		scan := fmt.Sprintf(`{"event_id":%q,"ticket":%q}`, testEventID, h.pay(h.hold("s0")).is(201).str("tickets.0.ticket_id"))
+		first := h.post("/v1/checkins", scan).is(201).str("checkin_id")
+		return refusedWrite{"POST", "/v1/checkins", scan, 409, "already_checked_in", func() { h.delete("/v1/checkins/" + first).is(200) }}
+	},
+	"write-off": func(h *testServer) refusedWrite {
+		const path = "/v1/stocks/shop/adjustments"
+		deliver := func(key string) { h.post(path, `{"counts":{"mug":2}}`, "Idempotency-Key: "+key).is(200) }
+		deliver("monday")
+		return refusedWrite{"POST", path, `{"counts":{"mug":-3}}`, 409, "out_of_stock", func() { deliver("tuesday") }}
+	},
+	"change of another version": func(h *testServer) refusedWrite {
+		rename := func() { h.patch(hallPath, `{"name":"Gala"}`).is(200) }
+		return refusedWrite{"POST", hallPath + "/chart", `{"chart_id":"hall","if_version":2}`, 409, "settings_changed", rename}
+	},
+	"waiting list": func(h *testServer) refusedWrite {
+		sellOut := func() { h.block(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19) }
+		return refusedWrite{"POST", hallPath + "/waitlist", `{"holder_id":"cy","quantity":1}`, 409, "seats_left", sellOut}
+	},
+	"event on a missing chart": func(h *testServer) refusedWrite {
+		body := strings.NewReplacer("05-01", "05-09", `"chart_id":"hall"`, `"chart_id":"annex"`).Replace(retryEvent)
+		return refusedWrite{"POST", "/v1/events", body, 404, "unknown_chart", func() { h.putChart("annex", hallChart(20)) }}
+	},
+	"cancellation of a missing event": func(h *testServer) refusedWrite {
+		create := func() { h.post("/v1/events", strings.Replace(retryEvent, "05-01", "05-09", 1)).is(201) }
+		return refusedWrite{"POST", "/v1/events/hall:2030-05-09:20:00/cancel", `{"reason":"flood"}`, 404, "unknown_event", create}
+	},
+	"deletion of a chart": func(h *testServer) refusedWrite {
+		return refusedWrite{"DELETE", "/v1/charts/hall", "", 409, "chart_in_use", func() { h.delete(hallPath).is(204) }}
+	},
+	"staff": func(h *testServer) refusedWrite {
+		first := h.post("/v1/staff", `{"email":"bo@example.org","name":"Bo","role":"viewer"}`).is(201).str("staff_id")
+		remove := func() { h.delete("/v1/staff/" + first).is(204) }
+		return refusedWrite{"POST", "/v1/staff", `{"email":"bo@example.org","name":"Bo","role":"admin"}`, 409, "staff_exists", remove}
+	},
+	"webhook": func(h *testServer) refusedWrite {
+		const path, body = "/v1/venues/hall/webhooks", `{"url":"https://shop.example/hook"}`
+		first := h.post(path, body).is(201).str("webhook_id")
+		return refusedWrite{"POST", path, body, 409, "webhook_exists", func() { h.delete(path + "/" + first).is(204) }}
+	},
+}
+
+func TestRejectionOutlastsItsCause(t *testing.T) {
+	t.Parallel()
+	for name, prepare := range refusedWrites {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			h := newServer(t, seats(20))
+			w := prepare(h)
+			retry := h.call(w.method, w.path, w.body, lateKey).fails(w.status, w.code).field("outcome", "not_applied").field("remembered", true)
+			w.unblock()
+			late := h.call(w.method, w.path, w.body, lateKey).fails(w.status, w.code)
+			late.has(errcode.TryAnew)
+			late.require(strings.Replace(string(late.body), errcode.TryAnew, "", 1) == string(retry.body), "want the fields of %s", retry.body)
+
+			anew := h.call(w.method, w.path, w.body, newKey)
+			anew.require(anew.status < 300, "want success with a new key")
+		})
+	}
+}
+
+func TestRetryRejectedByItsOwnEffectSaysApplied(t *testing.T) {
+	t.Parallel()
+	h := newServer(t)
+	person := "/v1/staff/" + h.post("/v1/staff", `{"email":"bo@example.org","name":"Bo","role":"viewer"}`).is(201).str("staff_id")
+	h.delete(person, lateKey).is(204)
+	h.delete(person, lateKey).fails(404, "unknown_staff").field("outcome", "applied")
+	h.delete(person, newKey).fails(404, "unknown_staff").field("outcome", "not_applied")
+}
+
+func TestLateAttemptUndoesNoLaterChange(t *testing.T) {
+	t.Parallel()
+	h := newServer(t)
+	const profile = "/v1/venues/hall"
+	h.put(profile, `{"name":"Old Hall"}`, lateKey).is(200)
+	h.put(profile, `{"name":"Old Hall"}`, lateKey).is(200)
+	h.put(profile, `{"name":"New Hall"}`).is(200)
+	h.put(profile, `{"name":"Old Hall"}`, lateKey).fails(409, "superseded").field("outcome", "applied")
+	h.get(profile).is(200).field("name", "New Hall")
+}
+
+func TestLateAttemptSparesANewEventWithTheSameID(t *testing.T) {
+	t.Parallel()
+	h := newServer(t, noEvent)
+	h.putChart("hall", hallChart(20))
+	h.post("/v1/events", retryEvent).is(201)
+	const block = `{"seat_ids":["s2"],"action":"block"}`
+	h.post(hallPath+"/seats", block, lateKey).is(200)
+	h.delete(hallPath).is(204)
+	h.post("/v1/events", retryEvent).is(201)
+	h.post(hallPath+"/seats", block, lateKey).fails(409, "event_deleted").field("outcome", "applied")
+	h.reserve("s2").is(201)
+}
+
+func TestCorrectedRequestKeepsItsKey(t *testing.T) {
+	t.Parallel()
+	h := newServer(t)
+	move := h.pay(h.hold("s0")).is(201).location() + "/move"
+	to := func(seat string) reply { return h.post(move, `{"seats":{"s0":"`+seat+`"}}`, lateKey) }
+	release := h.releasing(h.hold("s2", "s4"))
+	to("s2").fails(409, "seats_unavailable")
+	to("s4").fails(409, "seats_unavailable")
+	release()
+	to("s2").fails(409, "seats_unavailable").field("conflicts.0.seat_id", "s2")
+	to("s4").fails(409, "seats_unavailable").field("conflicts.0.seat_id", "s4")
+	to("s6").is(200)
+	to("s2").fails(422, "idempotency_mismatch")
+}
