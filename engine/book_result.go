@@ -94,12 +94,11 @@ func (a *attempt) respond(ctx context.Context, res *shard.Result) (Booking, erro
 		return Booking{}, replicas.Applied(err)
 	}
 
-	// A retry must get the first call's response, so reset the fields that may have changed since. Seats that were cancelled
-	// individually are not put back.
-	b.Status = BookingBooked
-	b.CancelledAt = nil
+	// A retry gets the first call's response, but must not hide that the booking has been cancelled since.
 	b.Version = res.Version
-	b.PaymentStatus = PaymentAuthorized
+	if b.Status == BookingBooked {
+		b.PaymentStatus = PaymentAuthorized
+	}
 	return b, nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
@@ -97,7 +98,10 @@ func (eng *Engine) DeleteChart(ctx context.Context, r ChartDeletion) error {
 	if err := e.checkReady(ctx, input.CheckID("chart_id", r.ChartID), input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey)); err != nil {
 		return err
 	}
-	return catalog.ForeignChart(e.events.DeleteChart(ctx, r.ChartID, r.OldVersions, idempotencyKey(ctx, "delete chart", r.IdempotencyKey)))
+	key := idempotencyKey(ctx, "delete chart", r.IdempotencyKey)
+	return txn.Once(ctx, e.replicas, key, r, func(ctx context.Context) error {
+		return catalog.ForeignChart(e.events.DeleteChart(ctx, r.ChartID, r.OldVersions, key))
+	})
 }
 
 // CheckChart does what PutChart does except for storing the chart, and needs no engine. It returns the same

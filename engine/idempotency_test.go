@@ -118,8 +118,7 @@ func TestReplay(t *testing.T) {
 	wantRefusal(t, "another caller's event", err, engine.ErrEventExists)
 }
 
-// TestReplayOfCancelled: a retried booking request gets the same response, with tickets, even after the
-// booking was cancelled. Only the versions of the other events may differ.
+// TestReplayOfCancelled: a retried booking request gets its booking, and learns that it has been cancelled.
 func TestReplayOfCancelled(t *testing.T) {
 	t.Parallel()
 	e, first := open(t, engine.Config{Groups: 3})
@@ -134,11 +133,8 @@ func TestReplayOfCancelled(t *testing.T) {
 		awaitMoney(t, e, sold.BookingID, engine.PaymentCaptured)
 		must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: sold.BookingID}))(t)
 		again := must(e.Book(t.Context(), r))(t)
-		for i := range again.Items {
-			again.Items[i].Version = sold.Items[i].Version
-		}
-		if want, got := asJSON(t, sold), asJSON(t, again); got != want {
-			t.Errorf("%s:\n got %s\nwant %s", name, got, want)
+		if again.BookingID != sold.BookingID || again.Status != engine.BookingCancelled || again.CancelledAt == nil || *again.Amount != *sold.Amount {
+			t.Errorf("%s: first %s, then %s", name, asJSON(t, sold), asJSON(t, again))
 		}
 	}
 }

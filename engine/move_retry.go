@@ -37,7 +37,7 @@ func (s surcharges) isSpent() bool { return s.boughtWithAmount || s.boughtBookin
 // *AlreadyBookedError if it has bought other tickets, and otherwise with rejection.
 func (e *instance) movedBefore(ctx context.Context, ref *catalog.Event, change *bookings.Change, rejection error) (Booking, error) {
 	paid := e.receiptOf(change)
-	if paid.Reference == "" || errors.Is(rejection, ErrIdempotencyMismatch) {
+	if paid.Reference == "" {
 		return Booking{}, rejection
 	}
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/internal/errcode"
 )
 
@@ -143,4 +144,31 @@ func TestCorrectedRequestKeepsItsKey(t *testing.T) {
 	to("s4").fails(409, "seats_unavailable").field("conflicts.0.seat_id", "s4")
 	to("s6").is(200)
 	to("s2").fails(422, "idempotency_mismatch")
+}
+
+func TestRetryShowsThatItsResultHasEnded(t *testing.T) {
+	t.Parallel()
+	h := newServer(t)
+	claim := func() reply { return h.post("/v1/reservations", reservation("s0"), lateKey).is(201) }
+	hold := claim().str("hold_id")
+	h.releasing(hold)()
+	claim().field("hold_id", hold).field("status", "released")
+
+	paid := h.hold("s2")
+	pay := func() reply { return h.payWith(paid, `{"method":"sandbox"}`, lateKey).is(201) }
+	booking := pay().location()
+	h.delete(booking).is(200)
+	pay().field("status", "cancelled").present("cancelled_at")
+}
+
+// TestSpentPaymentIsNamedDespiteItsKey: after idempotency_mismatch, the shop would refund a surcharge that has bought a seat.
+func TestSpentPaymentIsNamedDespiteItsKey(t *testing.T) {
+	t.Parallel()
+	h := newServer(t, provider("external", must(payment.NewExternal())))
+	booking := h.pay(h.hold("s1")).is(201).location()
+	move := func(seats string) reply {
+		return h.post(booking+"/move", `{"seats":`+seats+`,"payment":{"method":"external","reference":"extra"}}`, lateKey)
+	}
+	move(`{"s1":"s2"}`).is(200)
+	move(`{"s1":"s4"}`).fails(409, "already_booked")
 }

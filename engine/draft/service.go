@@ -15,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/shard"
 )
 
 // Service saves and reads drafts. Its methods are safe for concurrent use. They return engine.ErrForbidden for a chart id of a venue
@@ -63,9 +64,10 @@ func (svc *Service) Save(ctx context.Context, r Save) (Draft, error) {
 	}
 
 	// Without an idempotency key, a random one lets the command be proposed again if its result is lost.
+	key := s.key(ctx, "save draft", r.IdempotencyKey)
 	cmd := &directory.SaveDraft{
 		ChartID: r.ChartID, By: s.venues(ctx), Revision: newRevision(), IfRevision: replaces, KeepPictures: r.Pictures == nil,
-		Key:          s.key(ctx, "save draft", r.IdempotencyKey).OrRandom(r.ChartID),
+		Key:          key.OrRandom(r.ChartID),
 		DraftContent: directory.DraftContent{Name: r.Name, Seats: uint32(r.Seats), Edited: r.Edited},
 	}
 	_, _ = hex.Decode(cmd.Base[:], []byte(r.BaseSHA256)) // it was checked
@@ -78,9 +80,13 @@ func (svc *Service) Save(ctx context.Context, r Save) (Draft, error) {
 	if len(r.Pictures) > 0 {
 		pictures, _ = json.Marshal(r.Pictures) // cannot fail
 	}
-	res, err := s.catalog.Charts.SaveDraft(ctx, cmd, r.Design, pictures)
+	var res shard.Result
+	err := txn.Once(ctx, s.catalog.Replicas, key, r, func(ctx context.Context) (err error) {
+		res, err = s.catalog.Charts.SaveDraft(ctx, cmd, r.Design, pictures)
+		return catalog.ForeignChart(err)
+	})
 	if err != nil {
-		return Draft{}, catalog.ForeignChart(err)
+		return Draft{}, err
 	}
 
 	// Reading the draft back could return another editor's revision, which this editor would then overwrite. The result has the
@@ -95,9 +101,12 @@ func (svc *Service) Delete(ctx context.Context, r Deletion) error {
 	if err := s.beginWrite(ctx, r.ChartID, input.CheckID("chart_id", r.ChartID), invalid, input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey)); err != nil {
 		return err
 	}
-	key := s.key(ctx, "delete draft", r.IdempotencyKey).OrRandom(r.ChartID + " " + r.IfRevision)
-	_, err := s.catalog.Replicas.Commit(ctx, directoryGroup, &directory.DeleteDraft{ChartID: r.ChartID, By: s.venues(ctx), IfRevision: revision, Key: key})
-	return catalog.ForeignChart(err)
+	key := s.key(ctx, "delete draft", r.IdempotencyKey)
+	cmd := &directory.DeleteDraft{ChartID: r.ChartID, By: s.venues(ctx), IfRevision: revision, Key: key.OrRandom(r.ChartID + " " + r.IfRevision)}
+	return txn.Once(ctx, s.catalog.Replicas, key, r, func(ctx context.Context) error {
+		_, err := s.catalog.Replicas.Commit(ctx, directoryGroup, cmd)
+		return catalog.ForeignChart(err)
+	})
 }
 
 // beginWrite checks the chart's owner although the state machine does too. The state machine knows only the venues that share the

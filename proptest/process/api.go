@@ -190,6 +190,9 @@ func (a Response) Identity() string {
 			return a.Body
 		}
 	}
+	if isHold := v.Token != 0; isHold { // a retry shows whether the hold has been booked since
+		v.BookingID = ""
+	}
 	return fmt.Sprint(v)
 }
 

@@ -118,7 +118,9 @@ func decide(c *claim) verdict {
 	if first := e.keys[c.IdempotencyKey]; first != nil {
 		if c.repeats(first.claim) {
 			v.replay = first
-			v.responses = []response{first.first}
+			current := first.first
+			current.Status = string(first.status)
+			v.responses = []response{current, first.first} // a follower may not know yet that the hold has ended
 		} else {
 			// A follower that has not applied the first claim yet knows only what is wrong with the second.
 			v.responses = append(bySettings, refusal("idempotency_mismatch"))

@@ -79,6 +79,12 @@ func send[R, T any](ctx context.Context, w *world, what string, method func(*eng
 				_, again := method(w.e, ctx, r)
 				need(errors.Is(again, engine.ErrRemembered) && errors.Is(again, engine.ErrSeatsUnavailable), "the retry of a rejected move returns %v", again)
 			}})
+		} else if errors.Is(err, engine.ErrRemembered) {
+			w.lateAttempts = append(w.lateAttempts, &request{what, w.clock.Now(), func() {
+				w.log("late attempt of "+what, r)
+				_, again := method(w.e, ctx, r)
+				need(engine.Code(again) == engine.Code(err), "%s was rejected with %v, but a late attempt returns %v", what, err, again)
+			}})
 		}
 		return first, false
 	}
@@ -118,6 +124,13 @@ func (w *world) remembered() []*request {
 
 // retry repeats an earlier request. The model does not change, so the comparison that follows shows that the engine has not either.
 func (w *world) retry() {
+	for _, late := range w.lateAttempts {
+		if !w.mayForget(late.at) {
+			late.retry()
+		}
+	}
+	w.lateAttempts = nil
+
 	if r, ok := pick(w, w.remembered()); ok {
 		r.retry()
 		w.seen["retry: "+r.what]++

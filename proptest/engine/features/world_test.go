@@ -36,14 +36,15 @@ type world struct {
 	sellsSpans  bool // the nights are a series of six, two of which are soon over
 	inBubble    bool // of synctest, so the engine must stay in memory
 
-	nights   []*night
-	season   *season // nil without a series
-	orders   []*order
-	codes    map[string]*ticket // by every ticket_id that was ever issued
-	checkins []*checkin
-	requests []*request
-	refusal  error // of the last request
-	feed     feedCopy
+	nights       []*night
+	season       *season // nil without a series
+	orders       []*order
+	codes        map[string]*ticket // by every ticket_id that was ever issued
+	checkins     []*checkin
+	requests     []*request
+	lateAttempts []*request // of rejected requests, which arrive at the next retry
+	refusal      error      // of the last request
+	feed         feedCopy
 
 	field    int  // the capacity of an area that the model does not know; 0: there is none
 	surveyed bool // charts have positions and accessible seats, so that the model can tell which seats are the best

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/binary"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -29,16 +30,21 @@ var ErrSuperseded = errors.New("usher: this request was applied before, and a la
 
 var errEventGone = fmt.Errorf("%w: this request was applied to it before. For a new event with the same id, use a new idempotency key", shard.ErrEventDeleted)
 
-// Once runs write, and makes its rejection final for all attempts with the same key and fields. write must itself recognize the
-// retry of a request that has succeeded.
-func Once[T any](ctx context.Context, set *replicas.Set, key Key, w serving.Write, write func(context.Context) (T, error)) (T, error) {
-	ctx, end, err := BeginAttempt(ctx, set, key, w)
-	if err != nil {
-		var none T
-		return none, err
+// Once runs write, and makes its rejection final for all attempts with the same key, and a request with the same JSON. write must
+// itself recognize the retry of a request that has succeeded.
+func Once(ctx context.Context, set *replicas.Set, key Key, request any, write func(context.Context) error) error {
+	if key.Value == "" {
+		return write(ctx)
 	}
-	result, err := write(ctx)
-	return result, end(err)
+	encoded, err := json.Marshal(request)
+	if err != nil { // write rejects such a request at every attempt
+		return write(ctx)
+	}
+	ctx, end, err := BeginAttempt(ctx, set, key, serving.Write{Fields: []string{string(encoded)}})
+	if err != nil {
+		return err
+	}
+	return end(write(ctx))
 }
 
 // attemptKey marks the context of an attempt, whose steps need no attempts of their own.
