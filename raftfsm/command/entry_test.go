@@ -43,6 +43,7 @@ func everyCommand() []Envelope {
 	erasure := directory.PutErasure{
 		ID: [16]byte{1}, KeyID: [8]byte{2}, Kind: directory.OfEvent, Subject: [16]byte{3}, EventID: "a:1", Venues: directory.Scope{"a"}, At: 4, Deadline: 5, Until: []int64{6, 7},
 	}
+	attempt := directory.Attempt{Key: [16]byte{1}, Nonce: 2, EventID: "a:1"}
 	found := directory.Found{Bookings: 1, Holds: 2, Parties: 3, Invitations: 4, AuditEntries: 5}
 	payments := []directory.CheckoutAt{{Group: 1, Number: 2}}
 	ruled := create
@@ -250,6 +251,11 @@ func everyCommand() []Envelope {
 		{Cmd: &group.TakeOver{Event: 1, From: "a", To: "b", Confirmed: true, Email: "b@example.org"}},
 		{Cmd: &shard.Relay{Txn: shard.Txn{Home: 1, Bundle: 2}, Kind: inventory.ChangeCheckedIn}},
 		{Cmd: &shard.Relayed{Bundle: 1, Seq: 2}},
+		{Cmd: &directory.BeginAttempt{Attempt: attempt, Caller: 4}},
+		{Cmd: &directory.EndAttempt{Attempt: attempt, Applied: true, Reason: []byte("taken"), Subject: 4}},
+		{Cmd: &directory.Request{
+			Key: [16]byte{1}, Caller: 2, At: 3, Open: []uint64{4, 5}, Uncertain: true, Applied: true, Reason: []byte("taken"), Subject: 6, Superseded: true, Placement: [16]byte{7},
+		}},
 	}
 }
 
