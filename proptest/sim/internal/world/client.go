@@ -66,7 +66,7 @@ func attempt[T any](n *node, f func(context.Context, *engine.Engine) (T, error))
 type callTimes struct {
 	start, lastAttempt, end time.Duration
 	// unsure is true if an attempt got no clear response, so that it may take effect even if the last attempt was rejected. Usher does
-	// not remember rejections, so a delayed attempt can win after its retry has lost.
+	// not remember the rejection of a claim, so a delayed attempt can win after its retry has lost. After a remembered rejection it is false.
 	unsure bool
 }
 
@@ -81,6 +81,7 @@ func retry[T any](what string, try func() (v T, where string, err error)) (T, ca
 		count(plan.Calls)
 		if !isAny(err, retryable...) {
 			times.end = kernel.Now()
+			times.unsure = times.unsure && !errors.Is(err, engine.ErrRemembered)
 			*waitingFor = ""
 			return v, times, err
 		}
@@ -93,11 +94,21 @@ func retry[T any](what string, try func() (v T, where string, err error)) (T, ca
 }
 
 func call[T any](what string, f func(context.Context, *engine.Engine) (T, error)) (T, callTimes, error) {
-	return retry(what, func() (T, string, error) {
+	atAnyNode := func() (T, string, error) {
 		n := anyNode()
 		v, err := attempt(n, f)
 		return v, n.Name, err
-	})
+	}
+	v, times, err := retry(what, atAnyNode)
+
+	// A proxy delivers the first attempt after its retry was rejected, when the cause may have passed.
+	if errors.Is(err, engine.ErrRemembered) && !timeMayJump() && kernel.OneIn(2) {
+		think()
+		if _, _, late := retry(what+", late", atAnyNode); !errors.Is(late, engine.ErrRemembered) {
+			fail("idempotency", "%s was rejected with %v, but its delayed first attempt got: %v", what, err, late)
+		}
+	}
+	return v, times, err
 }
 
 func mustCall[T any](what string, f func(context.Context, *engine.Engine) (T, error)) (T, callTimes) {
