@@ -80,10 +80,9 @@ info:
     | a buyer's requests to a waiting room | is accepted but not needed |
 
     A retry gets the original status and ids whatever has changed since: seats that were renamed or removed, prices, vouchers, ticket
-    types, a moved booking, a cancelled event. A booking, an event or an entry in the response is shown as it is at the retry, except
-    that `POST /v1/bookings` keeps its first `status` and `payment_status`, even after a cancellation. A retried claim says
-    `held`, even if the hold has ended. Read the booking or the hold before you act on its status. The retry of a change to an event
-    that has been deleted since gets 409 [`event_deleted`](/docs/api/errors#event_deleted), even if a new event has its id.
+    types, a moved booking, a cancelled event. A booking, an event or an entry in the response is shown as it is at the retry, and so
+    is the `status` of a claim's hold. The retry of a change to an event that has been deleted since gets 409
+    [`event_deleted`](/docs/api/errors#event_deleted), even if a new event has its id.
 
     **A rejection is as final as a success.** It is logged, has `"remembered":true`, and stays the response to that request and key for
     24 hours. An earlier attempt that was delayed in a proxy or in another node can then no longer take effect. To try the same
@@ -115,8 +114,7 @@ info:
     `Idempotency-Key`, every rejection is final, even `payment_in_progress`. One that cannot be logged is replaced by a 503.
 
     A booking with the same hold, method and `reference` as an earlier one gets that booking, with any key or none, and however old it is.
-    If the earlier request is still in flight, it waits for the result. It changes nothing, even if its order details differ. As with
-    every retry of this call, `status` is `booked`, so read the booking to learn whether it was cancelled since.
+    If the earlier request is still in flight, it waits for the result. It changes nothing, even if its order details differ.
 
     Likewise, a move whose method and `reference` have already bought it gets the booking, as long as that has the new tickets. If the
     first attempt was paid but could not be made, the ledger has its refund, and a retry is rejected too. Within a booking, a `reference` with an
@@ -128,7 +126,6 @@ info:
     | Rejection | First |
     |---|---|
     | [`already_booked`](/docs/api/errors#already_booked) | Read the booking in `booking_id`. The hold was paid with another reference or another `amount`, and the buyer has the seats. Or the reference has bought the booking. Or it has bought a move, but with another `amount` or to other tickets than the booking has now. Refund only a second payment |
-    | [`idempotency_mismatch`](/docs/api/errors#idempotency_mismatch) | Send the request with a new key |
     | Of a booking that got 202 more than 24 hours ago | Search the [holder's bookings](/docs/api/bookings#list-bookings) for your reference, since a late payment books a new hold |
 
     ## Conditional writes

@@ -45,7 +45,7 @@ func Commit[T any](ctx context.Context, op Op[T], explain func(*catalog.Event, *
 		switch {
 		case rejection == nil:
 			continue
-		case request.remembers(rejection):
+		case request.Prepaid || request.mustKeep(rejection):
 			return op.endFailedAttempt(ctx, &request, rejection)
 		}
 		return none, rejection

@@ -79,7 +79,7 @@ func (r *Request) AgreeOnResult(ctx context.Context, cause error) (result shard.
 		if result.Err == inventory.ErrIdempotencyMismatch && r.unresolved {
 			return result, cause
 		}
-	case !r.remembers(cause):
+	case !r.Prepaid && !r.mustKeep(cause):
 		return result, cause
 	default:
 		result, err = r.reject(ctx, cause)
@@ -94,9 +94,8 @@ func (r *Request) AgreeOnResult(ctx context.Context, cause error) (result shard.
 	return result, result.Err
 }
 
-func (r *Request) remembers(rejection error) bool {
-	return r.Prepaid || r.Remember && claimsToBeFinal(rejection)
-}
+// mustKeep reports whether a rejection must be logged even if the request is not prepaid.
+func (r *Request) mustKeep(rejection error) bool { return r.Remember && claimsToBeFinal(rejection) }
 
 // reject logs cause as the key's result, and returns it as the error. If another attempt reaches the log first, it returns that
 // attempt's result instead.
