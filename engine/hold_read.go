@@ -45,7 +45,7 @@ func readHold(ctx context.Context, ref *catalog.Event, n uint32) (Hold, []uint32
 }
 
 // readHoldAfter returns hold n, and its seat codes, as they were just after the command whose result is res, so that a retry gets
-// the same response. With a nil res, it returns the current state.
+// the same response, apart from its status. With a nil res, it returns the current state.
 func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard.Result) (h Hold, seats []uint32, err error) {
 	var layout records.Layout
 	var replacement shard.Part
@@ -133,9 +133,8 @@ func replacementHoldID(ctx context.Context, ref *catalog.Event, replacement shar
 	return event.HoldID(replacement.Hold), nil
 }
 
+// rewindTo keeps the present status, so that a shop does not charge for seats that it has lost.
 func (h *Hold) rewindTo(res *shard.Result) {
-	h.Status = HoldHeld
-	h.BookingID = ""
 	h.Payment = nil
 	h.ExpiresAt = unixMilli(res.Expires)
 	h.ServerTime = unixMilli(res.Now)

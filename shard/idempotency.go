@@ -130,6 +130,11 @@ func (c *Reject) apply(s *State, now int64, out *Result) {
 		return
 	}
 
+	// A retry after more than a day may have been rejected because of its own first attempt.
+	if s.version >= FinalRejectionsVersion && s.office.RecallKey(c.Event, &key, out) {
+		return
+	}
+
 	// A rejection without a reason closes a try of a claim, whose key must serve no other request.
 	if s.version < FinalRejectionsVersion || len(c.Reason) == 0 {
 		out.Err = s.own(c.Event).RememberRejection(now, &key, c.Reason)

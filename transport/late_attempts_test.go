@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/internal/errcode"
@@ -171,4 +172,14 @@ func TestSpentPaymentIsNamedDespiteItsKey(t *testing.T) {
 	}
 	move(`{"s1":"s2"}`).is(200)
 	move(`{"s1":"s4"}`).fails(409, "already_booked")
+}
+
+func TestOldRetryIsNotRejectedByItsOwnEffect(t *testing.T) {
+	t.Parallel()
+	h := newServer(t, withClock)
+	booking := h.pay(h.hold("s0")).is(201).location()
+	move := func() reply { return h.post(booking+"/move", `{"seats":{"s0":"s2"}}`, lateKey) }
+	move().is(200)
+	h.clock.Advance(25 * time.Hour)
+	move().is(200).field("seat_ids.0", "s2")
 }

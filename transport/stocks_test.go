@@ -40,7 +40,7 @@ func TestStockIsDeliveredHeldAndCounted(t *testing.T) {
 		h.post("/v1/reservations", basket(`{"socks":1,"caps":3}`)).fails(409, "out_of_stock").field("counts_left.caps", 2).field("counts_left.socks", nil)
 		h.post("/v1/reservations", basket(`{"hats":1}`)).fails(404, "unknown_item")
 		short := h.adjust(`{"counts":{"caps":-3,"socks":-49}}`).fails(409, "out_of_stock").field("counts_left.socks", 48)
-		h.post("/v1/reservations", basket(`{"caps":3,"socks":49}`)).equals(string(short.body)) // a claim's refusal is encoded by hand
+		h.post("/v1/reservations", basket(`{"caps":3,"socks":49}`)).equals(strings.Replace(string(short.body), `"remembered":true,`, "", 1)) // a claim's refusal is encoded by hand
 		h.adjust(`{"set":{"socks":40},"if_on_hand":{"socks":48}}`).fails(409, "count_changed").field("on_hand.socks", 50)
 		h.adjust(`{"set":{"socks":40},"if_on_hand":{"socks":50},"override":true}`).is(200).field("items.socks.free", 38)
 
