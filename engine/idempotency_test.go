@@ -24,6 +24,7 @@ func TestReplay(t *testing.T) {
 	e, id := open(t, cfg)
 	ctx := engine.WithCaller(t.Context(), engine.Caller{Name: "shop"})
 	held := hold(t, e, id, "C-1")
+	extended := hold(t, e, id, "C-5")
 	doomed := hold(t, e, id, "C-2")
 	gone := hold(t, e, id, "C-3")
 	cancelled := book(t, e, hold(t, e, id, "C-4"))
@@ -43,7 +44,7 @@ func TestReplay(t *testing.T) {
 	}
 	extend := func(ttl time.Duration) func() (any, error) {
 		return func() (any, error) {
-			return e.Extend(ctx, engine.ExtendRequest{HoldID: held.HoldID, FencingToken: held.FencingToken, TTL: ttl, IdempotencyKey: "k"})
+			return e.Extend(ctx, engine.ExtendRequest{HoldID: extended.HoldID, FencingToken: extended.FencingToken, TTL: ttl, IdempotencyKey: "k"})
 		}
 	}
 	release := func(token uint64) func() (any, error) {
