@@ -748,6 +748,11 @@ const (
 	ProblemOutcomeUnknown    ProblemOutcome = "unknown"
 )
 
+// Defines values for ProblemRemembered.
+const (
+	ProblemRememberedTrue ProblemRemembered = true
+)
+
 // Defines values for ProblemType.
 const (
 	ProblemTypeAboutBlank ProblemType = "about:blank"
@@ -5975,6 +5980,9 @@ type Problem struct {
 	// Reason With `event_cancelled`: the human-readable reason. With `ticket_ended`: why a season pass does not admit.
 	Reason string `json:"reason,omitzero"`
 
+	// Remembered The rejection is final: no attempt of the request has taken effect or will. To try again, use a new `Idempotency-Key`.
+	Remembered ProblemRemembered `json:"remembered,omitzero"`
+
 	// Retryable Whether the same request may succeed if retried shortly.
 	Retryable bool `json:"retryable"`
 
@@ -6070,6 +6078,9 @@ type ProblemQuestions struct {
 	// Where A line, or a sheet and a row.
 	Where string `json:"where"`
 }
+
+// ProblemRemembered The rejection is final: no attempt of the request has taken effect or will. To try again, use a new `Idempotency-Key`.
+type ProblemRemembered bool
 
 // ProblemSuggested defines model for Problem.Suggested.
 type ProblemSuggested struct {
@@ -10047,7 +10058,7 @@ func (c *Client) Blocks(ctx context.Context, eventID string, options ...Option) 
 
 // CancelEvent calls POST /v1/events/{event_id}/cancel: cancel an event.
 func (c *Client) CancelEvent(ctx context.Context, eventID string, body CancelEventRequest, options ...Option) (*Event, error) {
-	return answer[Event](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/cancel", ids: []string{eventID}, body: &body}, options)
+	return answer[Event](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/cancel", ids: []string{eventID}, keyed: true, body: &body}, options)
 }
 
 // ChannelAccess calls POST /v1/events/{event_id}/channel: look up a buyer's channel.
@@ -10125,12 +10136,12 @@ func (p PackagesParams) apply(c *call) error { return c.addQuery(p) }
 
 // DeletePackage calls DELETE /v1/events/{event_id}/packages/{name}: delete a package.
 func (c *Client) DeletePackage(ctx context.Context, eventID string, name string, options ...Option) error {
-	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/events/{event_id}/packages/{name}", ids: []string{eventID, name}}, options)
+	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/events/{event_id}/packages/{name}", ids: []string{eventID, name}, keyed: true}, options)
 }
 
 // PutPackage calls PUT /v1/events/{event_id}/packages/{name}: create or replace a package.
 func (c *Client) PutPackage(ctx context.Context, eventID string, name string, body PackageSpec, options ...Option) (*Package, error) {
-	return answer[Package](ctx, c, call{method: "PUT", path: "/v1/events/{event_id}/packages/{name}", ids: []string{eventID, name}, body: &body}, options)
+	return answer[Package](ctx, c, call{method: "PUT", path: "/v1/events/{event_id}/packages/{name}", ids: []string{eventID, name}, keyed: true, body: &body}, options)
 }
 
 // Renewals calls GET /v1/events/{event_id}/packages/{name}/renewals: read the renewal report.
@@ -10618,12 +10629,12 @@ func (c *Client) AddStaff(ctx context.Context, body StaffRequest, options ...Opt
 
 // RemoveStaff calls DELETE /v1/staff/{staff_id}: remove a member of staff.
 func (c *Client) RemoveStaff(ctx context.Context, staffID string, options ...Option) error {
-	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/staff/{staff_id}", ids: []string{staffID}}, options)
+	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/staff/{staff_id}", ids: []string{staffID}, keyed: true}, options)
 }
 
 // ChangeStaff calls PATCH /v1/staff/{staff_id}: change a member of staff.
 func (c *Client) ChangeStaff(ctx context.Context, staffID string, body StaffChange, options ...Option) (*StaffMember, error) {
-	return answer[StaffMember](ctx, c, call{method: "PATCH", path: "/v1/staff/{staff_id}", ids: []string{staffID}, body: &body}, options)
+	return answer[StaffMember](ctx, c, call{method: "PATCH", path: "/v1/staff/{staff_id}", ids: []string{staffID}, keyed: true, body: &body}, options)
 }
 
 // Stocks calls GET /v1/stocks: list stocks.
@@ -10674,7 +10685,7 @@ func (p TillClosingsParams) apply(c *call) error { return c.addQuery(p) }
 
 // CloseTill calls POST /v1/till/closings: close a till.
 func (c *Client) CloseTill(ctx context.Context, body TillClosingRequest, options ...Option) (*TillClosing, error) {
-	return answer[TillClosing](ctx, c, call{method: "POST", path: "/v1/till/closings", body: &body}, options)
+	return answer[TillClosing](ctx, c, call{method: "POST", path: "/v1/till/closings", keyed: true, body: &body}, options)
 }
 
 // TillReport calls GET /v1/till/report: read a till's report.
@@ -10703,12 +10714,12 @@ func (p VenueProfileParams) apply(c *call) error { return c.addQuery(p) }
 
 // SetVenueProfile calls PUT /v1/venues/{venue_id}: set a venue's profile.
 func (c *Client) SetVenueProfile(ctx context.Context, venueID string, body VenueProfileRequest, options ...Option) (*VenueProfile, error) {
-	return answer[VenueProfile](ctx, c, call{method: "PUT", path: "/v1/venues/{venue_id}", ids: []string{venueID}, body: &body}, options)
+	return answer[VenueProfile](ctx, c, call{method: "PUT", path: "/v1/venues/{venue_id}", ids: []string{venueID}, keyed: true, body: &body}, options)
 }
 
 // DeleteVenueLogo calls DELETE /v1/venues/{venue_id}/logo: remove a venue's logo.
 func (c *Client) DeleteVenueLogo(ctx context.Context, venueID string, options ...Option) error {
-	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/venues/{venue_id}/logo", ids: []string{venueID}}, options)
+	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/venues/{venue_id}/logo", ids: []string{venueID}, keyed: true}, options)
 }
 
 // VenueLogo calls GET /v1/venues/{venue_id}/logo: read a venue's logo.
@@ -10722,7 +10733,7 @@ func (p VenueLogoParams) apply(c *call) error { return c.addQuery(p) }
 
 // SetVenueLogo calls PUT /v1/venues/{venue_id}/logo: set a venue's logo.
 func (c *Client) SetVenueLogo(ctx context.Context, venueID string, file []byte, options ...Option) (*VenueProfile, error) {
-	return answer[VenueProfile](ctx, c, call{method: "PUT", path: "/v1/venues/{venue_id}/logo", ids: []string{venueID}, file: file, fileType: "application/octet-stream"}, options)
+	return answer[VenueProfile](ctx, c, call{method: "PUT", path: "/v1/venues/{venue_id}/logo", ids: []string{venueID}, keyed: true, file: file, fileType: "application/octet-stream"}, options)
 }
 
 // SendOrderLinks calls POST /v1/venues/{venue_id}/order-links: find my tickets.
@@ -10740,12 +10751,12 @@ func (p VenueOriginsParams) apply(c *call) error { return c.addQuery(p) }
 
 // SetVenueOrigins calls PUT /v1/venues/{venue_id}/origins: set the allowed origins.
 func (c *Client) SetVenueOrigins(ctx context.Context, venueID string, body SetVenueOriginsRequest, options ...Option) (*VenueOrigins, error) {
-	return answer[VenueOrigins](ctx, c, call{method: "PUT", path: "/v1/venues/{venue_id}/origins", ids: []string{venueID}, body: &body}, options)
+	return answer[VenueOrigins](ctx, c, call{method: "PUT", path: "/v1/venues/{venue_id}/origins", ids: []string{venueID}, keyed: true, body: &body}, options)
 }
 
 // SetVenueQuota calls PATCH /v1/venues/{venue_id}/quota: set a venue's quotas.
 func (c *Client) SetVenueQuota(ctx context.Context, venueID string, body QuotaChange, options ...Option) (*VenueUsage, error) {
-	return answer[VenueUsage](ctx, c, call{method: "PATCH", path: "/v1/venues/{venue_id}/quota", ids: []string{venueID}, body: &body}, options)
+	return answer[VenueUsage](ctx, c, call{method: "PATCH", path: "/v1/venues/{venue_id}/quota", ids: []string{venueID}, keyed: true, body: &body}, options)
 }
 
 // VenueReport calls GET /v1/venues/{venue_id}/report: read a venue's sales.
@@ -10779,7 +10790,7 @@ func (c *Client) CreateVenueWebhook(ctx context.Context, venueID string, body Cr
 
 // DeleteVenueWebhook calls DELETE /v1/venues/{venue_id}/webhooks/{webhook_id}: delete a webhook.
 func (c *Client) DeleteVenueWebhook(ctx context.Context, venueID string, webhookID string, options ...Option) error {
-	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/venues/{venue_id}/webhooks/{webhook_id}", ids: []string{venueID, webhookID}}, options)
+	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/venues/{venue_id}/webhooks/{webhook_id}", ids: []string{venueID, webhookID}, keyed: true}, options)
 }
 
 // VenueWebhook calls GET /v1/venues/{venue_id}/webhooks/{webhook_id}: get a webhook.
@@ -10792,7 +10803,7 @@ func (p VenueWebhookParams) apply(c *call) error { return c.addQuery(p) }
 
 // ChangeVenueWebhook calls PATCH /v1/venues/{venue_id}/webhooks/{webhook_id}: change a webhook.
 func (c *Client) ChangeVenueWebhook(ctx context.Context, venueID string, webhookID string, body ChangeVenueWebhookRequest, options ...Option) (*VenueWebhook, error) {
-	return answer[VenueWebhook](ctx, c, call{method: "PATCH", path: "/v1/venues/{venue_id}/webhooks/{webhook_id}", ids: []string{venueID, webhookID}, body: &body}, options)
+	return answer[VenueWebhook](ctx, c, call{method: "PATCH", path: "/v1/venues/{venue_id}/webhooks/{webhook_id}", ids: []string{venueID, webhookID}, keyed: true, body: &body}, options)
 }
 
 // DeadLetters calls GET /v1/venues/{venue_id}/webhooks/{webhook_id}/dead-letters: list a webhook's dead letters.

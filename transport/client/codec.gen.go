@@ -728,6 +728,8 @@ func (v *Problem) decode(d *wire.Decoder) {
 			wire.ReadPointer(&v.ReadAs, d, (*ChartReadAs).decode)
 		case "reason":
 			wire.ReadString(&v.Reason, d)
+		case "remembered":
+			wire.ReadBool(&v.Remembered, d)
 		case "retryable":
 			wire.ReadBool(&v.Retryable, d)
 		case "sale_over":

@@ -18,7 +18,7 @@ export class Backend extends Connection {
   async event(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}`, o); }
   async changeEvent(event_id, body, o) { return this.call('PATCH', `/v1/events/${segment('event_id', event_id)}`, o, { body, keyed: true }); }
   async deleteEvent(event_id, o) { return this.call('DELETE', `/v1/events/${segment('event_id', event_id)}`, o, { keyed: true }); }
-  async cancelEvent(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/cancel`, o, { body }); }
+  async cancelEvent(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/cancel`, o, { body, keyed: true }); }
   async seatList(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/seats`, o); }
   async block(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/seats`, o, { body, keyed: true }); }
   async channelAccess(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/channel`, o, { body }); }
@@ -71,8 +71,8 @@ export class Backend extends Connection {
   async listDisputes(o) { return this.call('GET', '/v1/disputes', o); }
   async moveBooking(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/move`, o, { body, keyed: true }); }
   async previewMove(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/move/preview`, o, { body }); }
-  async putPackage(event_id, name, body, o) { return this.call('PUT', `/v1/events/${segment('event_id', event_id)}/packages/${segment('name', name)}`, o, { body }); }
-  async deletePackage(event_id, name, o) { return this.call('DELETE', `/v1/events/${segment('event_id', event_id)}/packages/${segment('name', name)}`, o); }
+  async putPackage(event_id, name, body, o) { return this.call('PUT', `/v1/events/${segment('event_id', event_id)}/packages/${segment('name', name)}`, o, { body, keyed: true }); }
+  async deletePackage(event_id, name, o) { return this.call('DELETE', `/v1/events/${segment('event_id', event_id)}/packages/${segment('name', name)}`, o, { keyed: true }); }
   async packages(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/packages`, o); }
   async packageSeatList(event_id, name, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/packages/${segment('name', name)}/seats`, o); }
   async packageChannelSeats(event_id, name, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/packages/${segment('name', name)}/seats`, o, { body }); }
@@ -83,7 +83,7 @@ export class Backend extends Connection {
   async changeHoldAtCounter(hold_id, body, o) { return this.call('PATCH', `/v1/counter/reservations/${segment('hold_id', hold_id)}`, o, { body, keyed: true }); }
   async quoteAtCounter(body, o) { return this.call('POST', '/v1/counter/quotes', o, { body }); }
   async tillReport(o) { return this.call('GET', '/v1/till/report', o); }
-  async closeTill(body, o) { return this.call('POST', '/v1/till/closings', o, { body }); }
+  async closeTill(body, o) { return this.call('POST', '/v1/till/closings', o, { body, keyed: true }); }
   async tillClosings(o) { return this.call('GET', '/v1/till/closings', o); }
   async tickets(booking_id, o) { return this.call('GET', `/v1/bookings/${segment('booking_id', booking_id)}/tickets`, o); }
   async ticketCode(ticket, o) { return this.download(`/v1/tickets/${segment('ticket', ticket)}/code`, o); }
@@ -143,14 +143,14 @@ export class Backend extends Connection {
   async venueWebhooks(venue_id, o) { return this.call('GET', `/v1/venues/${segment('venue_id', venue_id)}/webhooks`, o); }
   async createVenueWebhook(venue_id, body, o) { return this.call('POST', `/v1/venues/${segment('venue_id', venue_id)}/webhooks`, o, { body, keyed: true }); }
   async venueWebhook(venue_id, webhook_id, o) { return this.call('GET', `/v1/venues/${segment('venue_id', venue_id)}/webhooks/${segment('webhook_id', webhook_id)}`, o); }
-  async changeVenueWebhook(venue_id, webhook_id, body, o) { return this.call('PATCH', `/v1/venues/${segment('venue_id', venue_id)}/webhooks/${segment('webhook_id', webhook_id)}`, o, { body }); }
-  async deleteVenueWebhook(venue_id, webhook_id, o) { return this.call('DELETE', `/v1/venues/${segment('venue_id', venue_id)}/webhooks/${segment('webhook_id', webhook_id)}`, o); }
+  async changeVenueWebhook(venue_id, webhook_id, body, o) { return this.call('PATCH', `/v1/venues/${segment('venue_id', venue_id)}/webhooks/${segment('webhook_id', webhook_id)}`, o, { body, keyed: true }); }
+  async deleteVenueWebhook(venue_id, webhook_id, o) { return this.call('DELETE', `/v1/venues/${segment('venue_id', venue_id)}/webhooks/${segment('webhook_id', webhook_id)}`, o, { keyed: true }); }
   async rotateVenueWebhookSecret(venue_id, webhook_id, body, o) { return this.call('POST', `/v1/venues/${segment('venue_id', venue_id)}/webhooks/${segment('webhook_id', webhook_id)}/rotate-secret`, o, { body, keyed: true }); }
   async deadLetters(venue_id, webhook_id, o) { return this.call('GET', `/v1/venues/${segment('venue_id', venue_id)}/webhooks/${segment('webhook_id', webhook_id)}/dead-letters`, o); }
   async retryDeadLetters(venue_id, webhook_id, body, o) { return this.call('POST', `/v1/venues/${segment('venue_id', venue_id)}/webhooks/${segment('webhook_id', webhook_id)}/dead-letters/retry`, o, { body }); }
   async dropDeadLetters(venue_id, webhook_id, body, o) { return this.call('POST', `/v1/venues/${segment('venue_id', venue_id)}/webhooks/${segment('webhook_id', webhook_id)}/dead-letters/drop`, o, { body }); }
   async venueOrigins(venue_id, o) { return this.call('GET', `/v1/venues/${segment('venue_id', venue_id)}/origins`, o); }
-  async setVenueOrigins(venue_id, body, o) { return this.call('PUT', `/v1/venues/${segment('venue_id', venue_id)}/origins`, o, { body }); }
+  async setVenueOrigins(venue_id, body, o) { return this.call('PUT', `/v1/venues/${segment('venue_id', venue_id)}/origins`, o, { body, keyed: true }); }
   async batch(body, o) { return this.call('POST', '/v1/batch', o, { body }); }
   async keys(o) { return this.call('GET', '/v1/keys', o); }
   async createKey(body, o) { return this.call('POST', '/v1/keys', o, { body }); }
@@ -167,16 +167,16 @@ export class Backend extends Connection {
   async revokeSession(session_id, o) { return this.call('DELETE', `/v1/sessions/${segment('session_id', session_id)}`, o); }
   async staff(o) { return this.call('GET', '/v1/staff', o); }
   async addStaff(body, o) { return this.call('POST', '/v1/staff', o, { body, keyed: true }); }
-  async changeStaff(staff_id, body, o) { return this.call('PATCH', `/v1/staff/${segment('staff_id', staff_id)}`, o, { body }); }
-  async removeStaff(staff_id, o) { return this.call('DELETE', `/v1/staff/${segment('staff_id', staff_id)}`, o); }
+  async changeStaff(staff_id, body, o) { return this.call('PATCH', `/v1/staff/${segment('staff_id', staff_id)}`, o, { body, keyed: true }); }
+  async removeStaff(staff_id, o) { return this.call('DELETE', `/v1/staff/${segment('staff_id', staff_id)}`, o, { keyed: true }); }
   async venues(o) { return this.call('GET', '/v1/venues', o); }
   async venueProfile(venue_id, o) { return this.call('GET', `/v1/venues/${segment('venue_id', venue_id)}`, o); }
-  async setVenueProfile(venue_id, body, o) { return this.call('PUT', `/v1/venues/${segment('venue_id', venue_id)}`, o, { body }); }
+  async setVenueProfile(venue_id, body, o) { return this.call('PUT', `/v1/venues/${segment('venue_id', venue_id)}`, o, { body, keyed: true }); }
   async venueLogo(venue_id, o) { return this.download(`/v1/venues/${segment('venue_id', venue_id)}/logo`, o); }
-  async setVenueLogo(venue_id, body, o) { return this.call('PUT', `/v1/venues/${segment('venue_id', venue_id)}/logo`, o, { body, fileType: 'application/octet-stream' }); }
-  async deleteVenueLogo(venue_id, o) { return this.call('DELETE', `/v1/venues/${segment('venue_id', venue_id)}/logo`, o); }
+  async setVenueLogo(venue_id, body, o) { return this.call('PUT', `/v1/venues/${segment('venue_id', venue_id)}/logo`, o, { body, keyed: true, fileType: 'application/octet-stream' }); }
+  async deleteVenueLogo(venue_id, o) { return this.call('DELETE', `/v1/venues/${segment('venue_id', venue_id)}/logo`, o, { keyed: true }); }
   async venueUsage(venue_id, o) { return this.call('GET', `/v1/venues/${segment('venue_id', venue_id)}/usage`, o); }
-  async setVenueQuota(venue_id, body, o) { return this.call('PATCH', `/v1/venues/${segment('venue_id', venue_id)}/quota`, o, { body }); }
+  async setVenueQuota(venue_id, body, o) { return this.call('PATCH', `/v1/venues/${segment('venue_id', venue_id)}/quota`, o, { body, keyed: true }); }
   async erase(body, o) { return this.call('POST', '/v1/erasures', o, { body, keyed: true }); }
   async erasure(erasure_id, o) { return this.call('GET', `/v1/erasures/${segment('erasure_id', erasure_id)}`, o); }
   async adminDoctor(o) { return this.call('GET', '/v1/admin/doctor', o); }

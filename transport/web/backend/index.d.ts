@@ -130,7 +130,7 @@ export class Backend extends Connection {
     /** Delete an event: `DELETE /v1/events/{event_id}` */
     deleteEvent(event_id: string, o?: WriteOptions): Promise<void>;
     /** Cancel an event: `POST /v1/events/{event_id}/cancel` */
-    cancelEvent(event_id: string, body: { reason: string; refund?: boolean; dry_run?: boolean; }, o?: CallOptions): Promise<Event>;
+    cancelEvent(event_id: string, body: { reason: string; refund?: boolean; dry_run?: boolean; }, o?: WriteOptions): Promise<Event>;
     /** Read the seats: `GET /v1/events/{event_id}/seats` */
     seatList(event_id: string, o?: CallOptions & Omit<Query<"seatList">, "format">): Promise<SeatList>;
     /** Block seats: `POST /v1/events/{event_id}/seats` */
@@ -236,9 +236,9 @@ export class Backend extends Connection {
     /** Preview a move: `POST /v1/bookings/{booking_id}/move/preview` */
     previewMove(booking_id: string, body: MoveRequest, o?: CallOptions & Query<"previewMove">): Promise<ChangePreview>;
     /** Create or replace a package: `PUT /v1/events/{event_id}/packages/{name}` */
-    putPackage(event_id: string, name: string, body: PackageSpec, o?: CallOptions): Promise<Package>;
+    putPackage(event_id: string, name: string, body: PackageSpec, o?: WriteOptions): Promise<Package>;
     /** Delete a package: `DELETE /v1/events/{event_id}/packages/{name}` */
-    deletePackage(event_id: string, name: string, o?: CallOptions): Promise<void>;
+    deletePackage(event_id: string, name: string, o?: WriteOptions): Promise<void>;
     /** List packages: `GET /v1/events/{event_id}/packages` */
     packages(event_id: string, o?: CallOptions & Query<"packages">): Promise<PackageList>;
     /** Read a package's seats: `GET /v1/events/{event_id}/packages/{name}/seats` */
@@ -260,7 +260,7 @@ export class Backend extends Connection {
     /** Read a till's report: `GET /v1/till/report` */
     tillReport(o?: CallOptions & Omit<Query<"tillReport">, "format">): Promise<TillReport>;
     /** Close a till: `POST /v1/till/closings` */
-    closeTill(body: TillClosingRequest, o?: CallOptions): Promise<TillClosing>;
+    closeTill(body: TillClosingRequest, o?: WriteOptions): Promise<TillClosing>;
     /** List a till's closings: `GET /v1/till/closings` */
     tillClosings(o?: CallOptions & Omit<Query<"tillClosings">, "format">): Promise<TillClosingList>;
     /** Get the tickets of a booking: `GET /v1/bookings/{booking_id}/tickets` */
@@ -380,9 +380,9 @@ export class Backend extends Connection {
     /** Get a webhook: `GET /v1/venues/{venue_id}/webhooks/{webhook_id}` */
     venueWebhook(venue_id: string, webhook_id: string, o?: CallOptions & Query<"venueWebhook">): Promise<VenueWebhook>;
     /** Change a webhook: `PATCH /v1/venues/{venue_id}/webhooks/{webhook_id}` */
-    changeVenueWebhook(venue_id: string, webhook_id: string, body: { url?: string; news?: boolean; imported?: boolean; other_venues?: string[]; }, o?: CallOptions): Promise<VenueWebhook>;
+    changeVenueWebhook(venue_id: string, webhook_id: string, body: { url?: string; news?: boolean; imported?: boolean; other_venues?: string[]; }, o?: WriteOptions): Promise<VenueWebhook>;
     /** Delete a webhook: `DELETE /v1/venues/{venue_id}/webhooks/{webhook_id}` */
-    deleteVenueWebhook(venue_id: string, webhook_id: string, o?: CallOptions): Promise<void>;
+    deleteVenueWebhook(venue_id: string, webhook_id: string, o?: WriteOptions): Promise<void>;
     /** Rotate a webhook's secret: `POST /v1/venues/{venue_id}/webhooks/{webhook_id}/rotate-secret` */
     rotateVenueWebhookSecret(venue_id: string, webhook_id: string, body: { overlap_seconds?: number; }, o?: WriteOptions): Promise<VenueWebhook>;
     /** List a webhook's dead letters: `GET /v1/venues/{venue_id}/webhooks/{webhook_id}/dead-letters` */
@@ -394,7 +394,7 @@ export class Backend extends Connection {
     /** List the allowed origins: `GET /v1/venues/{venue_id}/origins` */
     venueOrigins(venue_id: string, o?: CallOptions & Query<"venueOrigins">): Promise<VenueOrigins>;
     /** Set the allowed origins: `PUT /v1/venues/{venue_id}/origins` */
-    setVenueOrigins(venue_id: string, body: { origins: string[]; }, o?: CallOptions): Promise<VenueOrigins>;
+    setVenueOrigins(venue_id: string, body: { origins: string[]; }, o?: WriteOptions): Promise<VenueOrigins>;
     /** Send a batch: `POST /v1/batch` */
     batch(body: Batch, o?: CallOptions): Promise<BatchAnswer>;
     /** List the keys: `GET /v1/keys` */
@@ -428,25 +428,25 @@ export class Backend extends Connection {
     /** Add a member of staff: `POST /v1/staff` */
     addStaff(body: StaffRequest, o?: WriteOptions): Promise<StaffMember>;
     /** Change a member of staff: `PATCH /v1/staff/{staff_id}` */
-    changeStaff(staff_id: string, body: StaffChange, o?: CallOptions): Promise<StaffMember>;
+    changeStaff(staff_id: string, body: StaffChange, o?: WriteOptions): Promise<StaffMember>;
     /** Remove a member of staff: `DELETE /v1/staff/{staff_id}` */
-    removeStaff(staff_id: string, o?: CallOptions): Promise<void>;
+    removeStaff(staff_id: string, o?: WriteOptions): Promise<void>;
     /** List venues: `GET /v1/venues` */
     venues(o?: CallOptions & Query<"venues">): Promise<VenuePage>;
     /** Read a venue's profile: `GET /v1/venues/{venue_id}` */
     venueProfile(venue_id: string, o?: CallOptions & Query<"venueProfile">): Promise<VenueProfile>;
     /** Set a venue's profile: `PUT /v1/venues/{venue_id}` */
-    setVenueProfile(venue_id: string, body: VenueProfileRequest, o?: CallOptions): Promise<VenueProfile>;
+    setVenueProfile(venue_id: string, body: VenueProfileRequest, o?: WriteOptions): Promise<VenueProfile>;
     /** Read a venue's logo: `GET /v1/venues/{venue_id}/logo` */
     venueLogo(venue_id: string, o?: CallOptions & Query<"venueLogo">): Promise<Response>;
     /** Set a venue's logo: `PUT /v1/venues/{venue_id}/logo` */
-    setVenueLogo(venue_id: string, body: string | Uint8Array, o?: CallOptions): Promise<VenueProfile>;
+    setVenueLogo(venue_id: string, body: string | Uint8Array, o?: WriteOptions): Promise<VenueProfile>;
     /** Remove a venue's logo: `DELETE /v1/venues/{venue_id}/logo` */
-    deleteVenueLogo(venue_id: string, o?: CallOptions): Promise<void>;
+    deleteVenueLogo(venue_id: string, o?: WriteOptions): Promise<void>;
     /** Read a venue's usage: `GET /v1/venues/{venue_id}/usage` */
     venueUsage(venue_id: string, o?: CallOptions & Query<"venueUsage">): Promise<VenueUsage>;
     /** Set a venue's quotas: `PATCH /v1/venues/{venue_id}/quota` */
-    setVenueQuota(venue_id: string, body: QuotaChange, o?: CallOptions): Promise<VenueUsage>;
+    setVenueQuota(venue_id: string, body: QuotaChange, o?: WriteOptions): Promise<VenueUsage>;
     /** Erase personal data: `POST /v1/erasures` */
     erase(body: EraseRequest, o?: WriteOptions): Promise<Erasure>;
     /** Read an erasure: `GET /v1/erasures/{erasure_id}` */
