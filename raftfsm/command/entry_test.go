@@ -256,6 +256,7 @@ func everyCommand() []Envelope {
 		{Cmd: &directory.Request{
 			Key: [16]byte{1}, Caller: 2, At: 3, Open: []uint64{4, 5}, Uncertain: true, Applied: true, Reason: []byte("taken"), Subject: 6, Superseded: true, Placement: [16]byte{7},
 		}},
+		{Cmd: &directory.WithdrawEvent{EventID: "a:1", Placement: [16]byte{1}}},
 	}
 }
 

@@ -14,13 +14,14 @@ import (
 // Listed is the summary of an event that stays in memory when its placement, which can take kilobytes, is evicted to disk. No
 // result, digest or snapshot depends on eviction. A Listed is replaced, never changed.
 type Listed struct {
-	ID       string
-	Series   string
-	Group    uint16
-	Active   bool     // its group has created the event
-	measured bool     // Footprint has been updated since the creation, so snapshots must store it
-	SeriesNo uint32   // tells series with the same name apart
-	Nonce    [16]byte // tells the event from earlier and later ones with its id
+	ID        string
+	Series    string
+	Group     uint16
+	Active    bool     // its group has created the event
+	Withdrawn bool     // it can never become active: see WithdrawEvent
+	measured  bool     // Footprint has been updated since the creation, so snapshots must store it
+	SeriesNo  uint32   // tells series with the same name apart
+	Nonce     [16]byte // tells the event from earlier and later ones with its id
 
 	Footprint
 	ReservedAt int64  // when Footprint was last raised ahead of a change, in unix ms; 0 once the real size is known

@@ -21,6 +21,9 @@ func (l *Listed) sum() uint64 {
 	if l.Active {
 		h = frame.MixBytes(h, []byte(l.ID))
 	}
+	if l.Withdrawn {
+		h = frame.Mix(h, frame.K3)
+	}
 	if r := l.StoredFootprint(); r != nil {
 		h = frame.Mix(h, hashOf(r))
 	}

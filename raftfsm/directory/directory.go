@@ -294,11 +294,16 @@ func (d *Directory) replace(changed ...*Listed) {
 	}
 }
 
-// apply is idempotent, and leaves a later event with the same id alone.
+// apply is idempotent, and leaves a later event with the same id alone. Errors: shard.ErrUnknownEvent, and shard.ErrEventDeleted
+// after a WithdrawEvent.
 func (c *ActivateEvent) apply(d *Directory, _ int64, out *shard.Result) {
 	l := d.Listed(c.EventID)
 	if l == nil || !c.isFor(l) {
 		out.Err = shard.ErrUnknownEvent
+		return
+	}
+	if l.Withdrawn {
+		out.Err = shard.ErrEventDeleted
 		return
 	}
 	if !l.Active {

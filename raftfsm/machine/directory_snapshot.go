@@ -143,6 +143,9 @@ func writeEvents(frozen *directory.Frozen, out *entryWriter) error {
 		if record.Active {
 			out.entry(record.PlacedAt, &directory.ActivateEvent{EventID: record.Create.ID})
 		}
+		if listed.Withdrawn {
+			out.entry(record.PlacedAt, &directory.WithdrawEvent{EventID: listed.ID, Placement: listed.Nonce})
+		}
 		if r := listed.StoredFootprint(); r != nil {
 			out.entry(record.PlacedAt, r)
 		}

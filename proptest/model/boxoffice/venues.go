@@ -53,6 +53,7 @@ type venueEvent struct {
 	seats      int64       // counted against the quota, including seats reserved for a change
 	inGroup    bool
 	active     bool
+	withdrawn  bool
 	booked     bool
 	deleted    bool
 	removedAt  int64 // when the directory removed it, or 0

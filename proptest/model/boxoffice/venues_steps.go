@@ -229,16 +229,37 @@ func (w *Venues) activate(e *venueEvent) error {
 	if !e.inGroup {
 		return nil
 	}
+	if property.OneIn(w, 4) {
+		return w.withdraw(e)
+	}
 	id := e.assignment.Create.ID
 	var want error
-	e.active = e.removedAt == 0
-	if !e.active {
+	e.active = e.removedAt == 0 && !e.withdrawn
+	if e.withdrawn {
+		want = shard.ErrEventDeleted
+	}
+	if e.removedAt != 0 {
 		want = shard.ErrUnknownEvent
 		if w.events[id] != nil {
 			w.Seen["late activation"]++
 		}
 	}
 	_, err := w.expect(directoryGroup, want, &directory.ActivateEvent{EventID: id, Placement: e.nonce})
+	return err
+}
+
+// withdraw checks that of a withdrawal and an activation only the first takes effect.
+func (w *Venues) withdraw(e *venueEvent) error {
+	var want error
+	switch {
+	case e.removedAt != 0:
+		want = shard.ErrEventDeleted
+	case e.active:
+		want = shard.ErrEventExists
+	default:
+		e.withdrawn = true
+	}
+	_, err := w.expect(directoryGroup, want, &directory.WithdrawEvent{EventID: e.assignment.Create.ID, Placement: e.nonce})
 	return err
 }
 

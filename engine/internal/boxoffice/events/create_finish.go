@@ -80,7 +80,11 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 			return err
 		}
 	}
-	if _, err = m.Replicas.Commit(ctx, directoryGroup, activate); err != nil {
+	_, err = m.Replicas.Commit(ctx, directoryGroup, activate)
+	switch {
+	case errors.Is(err, shard.ErrEventDeleted): // the node that has withdrawn the event may have failed since
+		return cmp.Or(m.deleteWithdrawn(ctx, create.ID, p.Nonce(), group), err)
+	case err != nil:
 		return err
 	}
 	return m.Replicas.AwaitWrites(ctx, group) // the replica may still have an earlier event with the id

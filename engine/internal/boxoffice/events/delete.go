@@ -105,7 +105,7 @@ func (m *Manager) forget(ctx context.Context, id string, group int) error {
 	return nil
 }
 
-// finishDeletion removes an event from the directory if its group has deleted it.
+// finishDeletion removes an event from the directory if its group has deleted it, or it was withdrawn.
 func (m *Manager) finishDeletion(ctx context.Context, id string) (free bool, err error) {
 	if err := m.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
 		return false, err
@@ -113,6 +113,10 @@ func (m *Manager) finishDeletion(ctx context.Context, id string) (free bool, err
 	var listed *directory.Listed
 	err = m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { listed = d.Listed(id) })
 	if err != nil || listed == nil {
+		return err == nil, err
+	}
+	if listed.Withdrawn {
+		err = m.deleteWithdrawn(replicas.WithoutCaller(ctx), id, listed.Nonce, int(listed.Group))
 		return err == nil, err
 	}
 	if err := m.Replicas.CatchUp(ctx, int(listed.Group), replicas.Linearizable); err != nil {

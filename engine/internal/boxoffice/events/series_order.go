@@ -1,6 +1,7 @@
 package events
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -54,21 +55,33 @@ func (m *Manager) withdrawIfInSpan(ctx context.Context, p *directory.Placement, 
 		return refusal
 	}
 
-	cmd := &boxoffice.DeleteEvent{ID: p.Create.ID, Placement: p.Nonce()}
-	_, err := m.Replicas.Commit(ctx, series.Group, cmd)
-	if errors.Is(err, shard.ErrEventInUse) {
-		return nil // another node has activated the event before the span was held, so that hold cannot be paid
+	// Another node may have activated the event before the span was held. That hold then cannot be paid.
+	if m.Replicas.Supports(directory.WithdrawVersion) {
+		_, err := m.Replicas.Commit(ctx, directoryGroup, &directory.WithdrawEvent{EventID: p.Create.ID, Placement: p.Nonce()})
+		if errors.Is(err, shard.ErrEventExists) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
 	}
-	if err != nil {
+	err := m.deleteWithdrawn(ctx, p.Create.ID, p.Nonce(), series.Group)
+	if errors.Is(err, shard.ErrEventInUse) { // only below WithdrawVersion, where a booking is the sign of an activation
+		return nil
+	}
+	return cmp.Or(err, fmt.Errorf("%w: %v", shard.ErrEventDeleted, refusal))
+}
+
+// deleteWithdrawn deletes an event that will never be active from its group, and then from the directory.
+func (m *Manager) deleteWithdrawn(ctx context.Context, id string, nonce [16]byte, group int) error {
+	cmd := &boxoffice.DeleteEvent{ID: id, Placement: nonce}
+	if _, err := m.Replicas.Commit(ctx, group, cmd); err != nil {
 		return err
 	}
 	if _, err := m.Replicas.Commit(ctx, directoryGroup, (*directory.RemoveEvent)(cmd)); err != nil {
 		return err
 	}
-	if err := m.forget(ctx, p.Create.ID, series.Group); err != nil {
-		return err
-	}
-	return fmt.Errorf("%w: %v", shard.ErrEventDeleted, refusal)
+	return m.forget(ctx, id, group)
 }
 
 // WhyGone explains why an event that Create has placed is unknown. gone is the error of the lookup.

@@ -8,8 +8,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// finishInTurn calls Finish for a placement, unless another call of this process has finished or withdrawn it meanwhile. Two calls
-// at once could judge a new stay differently: one would report the event as created, while the other deletes it.
+// finishInTurn calls Finish for a placement, unless another call of this process has finished or withdrawn it meanwhile. So the
+// calls that arrive for a new event do not each repeat its creation.
 func (c *Catalog) finishInTurn(ctx context.Context, p *directory.Placement) error {
 	id := p.Create.ID
 	done := make(chan struct{})

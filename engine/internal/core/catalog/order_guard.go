@@ -17,8 +17,8 @@ import (
 // A span must have every event between its ends for as long as it is held or booked. The log does not know the order of a series, so
 // both sides check, each after its own write:
 //
-//   - A new event is placed in the directory and created in its group. CheckSpansAllow then looks for spans, and the event is deleted
-//     before it sells anything if there is one.
+//   - A new event is placed in the directory and created in its group. CheckSpansAllow then looks for spans, and the event is withdrawn
+//     if there is one. Several nodes may do this at once, so the directory's log decides between withdrawal and activation.
 //   - A span is held. CheckUnbroken then looks for events, before the hold can be paid.
 //
 // Of two concurrent requests, at least one therefore sees the other. A reschedule and a change of a stay cannot be taken back after
