@@ -103,8 +103,8 @@ type ImportResult struct {
 // Usher cannot refund these bookings: their ledgers say what the other system owes. They appear in the feed as booking.imported.
 // Imports are throttled to give claims priority.
 //
-// The error is for the whole call: *InvalidError for the number of items, or a consensus error. A part of an order may have been
-// imported, which a retry completes.
+// The error is for the whole call: *InvalidError for the number of items, or a consensus error. Some orders may have been imported
+// then. If the call is interrupted within an order, as by a crash, the cluster completes that order or frees its seats.
 func (eng *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]ImportResult, error) {
 	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
@@ -141,8 +141,9 @@ func (eng *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]Impor
 
 // endsImport reports whether an item's error is not its own fault.
 func endsImport(ctx context.Context, err error) bool {
-	unavailable := OutcomeOf(err) == OutcomeUnknown || errors.Is(err, ErrStarting) || errors.Is(err, ErrNoQuorum)
-	return unavailable || ctx.Err() != nil
+	isCause := func(cause error) bool { return errors.Is(err, cause) }
+	unavailable := slices.ContainsFunc([]error{ErrStarting, ErrNoQuorum, ErrClosed, ErrHalted, ErrOverloaded}, isCause)
+	return unavailable || OutcomeOf(err) == OutcomeUnknown || ctx.Err() != nil
 }
 
 type importer struct {
@@ -165,6 +166,9 @@ type importing struct {
 	nights  []*catalog.Event // in the order of their series
 	booking boxoffice.ImportedBooking
 	result  ImportResult // Status is empty while the item is undecided
+
+	orderNo  uint32 // the order's number in the current attempt
+	reserved uint32 // the hold of its reservation in the current attempt; 0 for none
 
 	seatsUnknown bool // some of its places were not found in their charts
 }

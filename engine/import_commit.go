@@ -19,57 +19,7 @@ const (
 	importBytes = boxoffice.MaxCommand / 2
 	// importNights limits a batch's events, which bounds how long claims wait for it.
 	importNights = 4 * boxoffice.MaxImport
-	// importGrace is how long the booking of reserved orders outlasts the caller's context.
-	importGrace = 30 * time.Second
 )
-
-// run imports the orders. An order of several bookings may span groups, so its seats are first reserved everywhere, and then
-// booked, or released if a reservation has failed.
-func (m *importer) run(ctx context.Context, orders []importOrder) error {
-	var several []*importing
-	if slices.ContainsFunc(orders, func(o importOrder) bool { return len(o) > 1 }) {
-		// An order that is bound to fail reserves nothing, since it would keep seats from the others.
-		for _, order := range orders {
-			if err := m.predict(ctx, order); err != nil {
-				return err
-			}
-			if undecided := order.undecided(); len(undecided) > 1 {
-				several = append(several, undecided...)
-			}
-		}
-	}
-	for _, item := range several {
-		item.booking.Step = boxoffice.ImportReserve
-	}
-	if err := m.commit(ctx, several); err != nil {
-		return err
-	}
-
-	var reserved, others []*importing
-	for _, order := range orders {
-		step := boxoffice.ImportBook
-		if order.failTogether() {
-			step = boxoffice.ImportRelease
-		}
-		for _, item := range order {
-			item.booking.Step = step
-			if item.booking.Reserved != 0 {
-				reserved = append(reserved, item)
-			} else if item.result.Status == "" {
-				others = append(others, item)
-			}
-		}
-	}
-	if len(reserved) > 0 {
-		// Stopping among these commands would leave a part of an order.
-		lasting, cancel := context.WithTimeout(context.WithoutCancel(ctx), importGrace)
-		defer cancel()
-		if err := m.commit(lasting, reserved); err != nil {
-			return err
-		}
-	}
-	return m.commit(ctx, others)
-}
 
 type importBatch struct {
 	items  []*importing
@@ -77,10 +27,12 @@ type importBatch struct {
 	nights int
 }
 
-func (m *importer) commit(ctx context.Context, items []*importing) error {
+// commit takes one step for the items, in as few commands as possible. attempt is zero, except for ImportReserve.
+func (m *importer) commit(ctx context.Context, items []*importing, step boxoffice.ImportStep, attempt boxoffice.ImportAttempt) error {
 	var batches []*importBatch
 	open := make(map[int]*importBatch) // by group
 	for _, item := range items {
+		item.setStep(step, attempt)
 		group := item.nights[0].Group
 		size := len(fields.Append(nil, &boxoffice.ImportBookings{Items: []boxoffice.ImportedBooking{item.booking}}))
 		batch := open[group]
@@ -94,28 +46,53 @@ func (m *importer) commit(ctx context.Context, items []*importing) error {
 		batch.nights += len(item.nights)
 	}
 	for _, batch := range batches {
-		// After the first command, an error says that the call may have had an effect.
-		if err := replicas.AfterSteps(m.commits, m.commitBatch(ctx, batch)); err != nil {
+		if err := m.throttled(ctx, func() error { return m.commitBatch(ctx, batch, attempt) }); err != nil {
 			return err
 		}
-		m.commits++
 	}
 	return nil
+}
+
+func (item *importing) setStep(step boxoffice.ImportStep, attempt boxoffice.ImportAttempt) {
+	item.booking.Step = step
+	item.booking.Reserved = item.reserved
+	item.booking.OrderNo = 0
+	if attempt.ID != 0 {
+		item.booking.OrderNo = item.orderNo
+	}
+}
+
+// throttled calls commit, and then pauses for as long as that took, so that imports leave at least half of the log's time to
+// claims. After the first command, an error says that the call may have had an effect.
+func (m *importer) throttled(ctx context.Context, commit func() error) error {
+	began := time.Now()
+	if err := commit(); err != nil {
+		return replicas.AfterSteps(m.commits, err)
+	}
+	m.commits++
+	return sleepInImport(ctx, time.Since(began))
+}
+
+func sleepInImport(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return replicas.MaybeApplied(ctx.Err())
+	}
 }
 
 func (b *importBatch) hasRoomFor(size, nights int) bool {
 	return len(b.items) < boxoffice.MaxImport && b.size+size <= importBytes && b.nights+nights <= importNights
 }
 
-// commitBatch proposes one command, and then pauses for as long as that took, so that imports leave at least half of the log's
-// time to claims.
-func (m *importer) commitBatch(ctx context.Context, b *importBatch) error {
+func (m *importer) commitBatch(ctx context.Context, b *importBatch, attempt boxoffice.ImportAttempt) error {
 	first := b.items[0].nights[0]
-	cmd := &boxoffice.ImportBookings{Event: first.No, Items: convert(b.items, func(item *importing) boxoffice.ImportedBooking { return item.booking })}
+	cmd := &boxoffice.ImportBookings{Event: first.No, Attempt: attempt}
+	cmd.Items = convert(b.items, func(item *importing) boxoffice.ImportedBooking { return item.booking })
 	if slices.ContainsFunc(b.items, func(item *importing) bool { return item.nights[0].No != first.No }) {
 		cmd.Firsts = convert(b.items, func(item *importing) uint32 { return item.nights[0].No })
 	}
-	began := time.Now()
 	res, err := m.e.replicas.Commit(ctx, first.Group, cmd)
 	if err != nil {
 		return err
@@ -125,20 +102,15 @@ func (m *importer) commitBatch(ctx context.Context, b *importBatch) error {
 			item.setOutcome(g, slices.DeleteFunc(slices.Clone(res.Conflicts), func(c inventory.Conflict) bool { return int(c.Item) != i }))
 		}
 	}
-
-	select {
-	case <-time.After(time.Since(began)):
-		return nil
-	case <-ctx.Done():
-		return replicas.MaybeApplied(ctx.Err())
-	}
+	return nil
 }
 
 func (item *importing) setOutcome(g inventory.Granted, conflicts []inventory.Conflict) {
 	ref := item.night(g.Event)
 	switch {
 	case g.Token == boxoffice.ImportReserved:
-		item.booking.Reserved = g.Hold
+		item.reserved = g.Hold
+	case g.Token == boxoffice.ImportBusy: // the item stays undecided
 	case g.Token == boxoffice.ImportPromised:
 		item.fail(&PromisedError{EventID: ref.ID, Available: int(g.Version)})
 	case g.Token == boxoffice.ImportOutdated:

@@ -33,14 +33,15 @@ func (m *importer) predict(ctx context.Context, order importOrder) error {
 	taken := make(map[plannedPlace]uint32) // what m.planned will have if the order succeeds
 	for _, item := range order.undecided() {
 		for i, part := range item.booking.Parts(item.nights[0].No) {
-			if item.result.Status != "" {
-				break
-			}
+			isLast := false
 			if err := txn.Local(ctx, item.nights[i], func(v txn.View) error {
-				m.predictNight(v, item, part, taken)
+				isLast = m.predictNight(v, item, part, taken)
 				return nil
 			}); err != nil {
 				return err
+			}
+			if isLast {
+				break
 			}
 		}
 	}
@@ -50,18 +51,18 @@ func (m *importer) predict(ctx context.Context, order importOrder) error {
 	return nil
 }
 
-func (m *importer) predictNight(v txn.View, item *importing, part shard.ImportPart, taken map[plannedPlace]uint32) {
-	if v.No == item.nights[0].No {
-		if known := v.Office.Known(v.No, &item.booking); known.Booking != 0 {
-			item.setBooking(item.bookingID(known), v.Office.CompareImport(known, v.No, &item.booking))
-			return
-		}
-	}
-
+// predictNight returns true if the item's later nights do not matter.
+func (m *importer) predictNight(v txn.View, item *importing, part shard.ImportPart, taken map[plannedPlace]uint32) (isLast bool) {
 	var out shard.Result
 	out.Err = v.Seats().RefuseImport(v.Now, &item.booking.Import, part, &out)
 	if out.Err == nil {
 		out.Conflicts = m.plannedConflicts(v, part.Seats)
+	}
+	isRefused := len(out.Conflicts) > 0 || out.Err != nil
+
+	// A later night is refused too if another call has imported the item since the first night was read.
+	if isFirst := v.No == item.nights[0].No; (isFirst || isRefused) && item.findImported(v) {
+		return true
 	}
 	switch {
 	case len(out.Conflicts) > 0:
@@ -74,6 +75,18 @@ func (m *importer) predictNight(v txn.View, item *importing, part shard.ImportPa
 			taken[place] = m.planned[place] + inventory.People(part.Seats[i:i+1])
 		}
 	}
+	return isRefused
+}
+
+// findImported decides an item that was imported before. It reports whether that is so, or another call has reserved the item.
+func (item *importing) findImported(v txn.View) bool {
+	first := item.nights[0].No
+	if known := v.Office.Known(first, &item.booking); known.Booking != 0 {
+		item.setBooking(item.bookingID(known), v.Office.CompareImport(known, first, &item.booking))
+		return true
+	}
+	_, isReserved := v.Office.ReservedBy(first, &item.booking)
+	return isReserved
 }
 
 func (m *importer) plannedConflicts(v txn.View, seats []uint32) (conflicts []inventory.Conflict) {

@@ -48,6 +48,42 @@ func (c *Import) Valid(first uint32) bool {
 // HoldImport holds the booking's seats in all its events for ttl milliseconds, or holds none. With an error, out.Event is the event
 // that has refused; with ErrSeatsUnavailable, out.Conflicts gains the seats. Several holds form a bundle.
 func (s *State) HoldImport(now int64, first uint32, c *Import, ttl int64, out *Result) ([]inventory.Granted, error) {
+	var joint bundle
+	if len(c.Later) > 0 {
+		joint.state = BundleHeld
+	}
+	return s.holdImport(now, first, c, ttl, joint, out)
+}
+
+// ReserveImport is HoldImport until KeepReserved or DropReserved. Even a single hold is in an open bundle meanwhile, so that it
+// does not expire, and no caller and no cancellation can end it.
+func (s *State) ReserveImport(now int64, first uint32, c *Import, out *Result) ([]inventory.Granted, error) {
+	return s.holdImport(now, first, c, never-now, bundle{state: BundleOpen, since: never}, out)
+}
+
+// KeepReserved turns the holds of a ReserveImport, of which hold is the first, into those of a HoldImport.
+func (s *State) KeepReserved(now int64, first, hold uint32) {
+	e := s.own(first)
+	h, _ := e.Hold(hold)
+	n := h.Bundle()
+	parts := s.bundles.Get(n).parts
+	if len(parts) > 1 {
+		s.putBundle(n, bundle{state: BundleHeld, parts: parts})
+	} else {
+		s.putBundle(n, bundle{state: BundleEnded, endedAt: now})
+		e.Unbundle(hold)
+	}
+	s.moveExpiry(e, hold, now+inventory.MinTTL)
+}
+
+// DropReserved releases the holds of a ReserveImport, of which hold is the first.
+func (s *State) DropReserved(now int64, first, hold uint32) {
+	h, _ := s.at(first).Hold(hold)
+	s.giveUp(now, h.Bundle(), asReleased)
+}
+
+// holdImport puts the holds into the bundle joint, unless that is zero.
+func (s *State) holdImport(now int64, first uint32, c *Import, ttl int64, joint bundle, out *Result) ([]inventory.Granted, error) {
 	parts := c.Parts(first)
 	for _, part := range parts {
 		if e := s.at(part.Event); e.Guarantees(now) {
@@ -63,8 +99,8 @@ func (s *State) HoldImport(now int64, first uint32, c *Import, ttl int64, out *R
 
 	s.beginFeed()
 	bundleNo := uint32(noBundle)
-	if len(parts) > 1 {
-		bundleNo = s.newBundle(bundle{state: BundleHeld})
+	if joint.state != 0 {
+		bundleNo = s.newBundle(joint)
 	}
 	granted := make([]inventory.Granted, len(parts))
 	holds := make([]Part, len(parts))

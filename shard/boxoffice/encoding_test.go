@@ -135,6 +135,8 @@ var encodings = []struct {
 	{&Confirm{Confirmation: shard.Confirmation{Event: 1, Hold: 2, Reference: []byte("r"), Amount: 3, Currency: [3]byte{'E', 'U', 'R'}, Seller: "s", Token: 4, Parts: []int64{3}, Anew: 5}, Refuse: true, Order: Order{Reference: "o"}}, "010201720645555201730401060501016f"},
 	{&NoteMail{LocalDates: 1, Reissues: 2}, "000000000000000000000102"},
 	{&NoteMail{Money: 3, Entries: []byte{0, 4}}, "00000000000000000000000003020004"},
+	{&SettleImport{Attempt: 1, ImportDecision: ImportDecision{Commit: true, Refused: []uint32{2}}}, "01010102"},
+	{&ImportBookings{Attempt: ImportAttempt{ID: 1, Home: 2}}, "0000000102"},
 	{&PauseMail{Call: 1, Subject: 2, End: true}, "010201"},
 	{&CountMail{Network: 1, Recipient: 2, Message: 3, PerRecipient: 4, PerNetwork: 5}, "0102030405"},
 	{&PayOrder{Pay: shard.Pay{Event: 1, Hold: 2, Token: 3, Amount: 4, Currency: [3]byte{'E', 'U', 'R'}, Parts: []int64{4}, Method: []byte("m"), Options: []byte("{}"), Grace: 5, Key: inventory.Key{Hash: [16]byte{6}, Print: [32]byte{7}}}, Order: Order{Reference: "r", Email: "e", Names: []SeatName{{Part: 8, Seat: 9, Name: "n"}}, Free: []OrderField{{Key: "k", Kind: FreeJSON, Value: "1"}}}}, "010203084555520108016d027b7d0a06000000000000000000000000000000070000000000000000000000000000000000000000000000000000000000000001720165010809016e01016b020131"},

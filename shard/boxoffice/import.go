@@ -14,7 +14,7 @@ import (
 // MaxImport is how many bookings a command may import. Each takes about as long as a claim of the same seats.
 const MaxImport = shard.MaxItems
 
-// reservedFor is how many milliseconds an ImportReserve holds its seats.
+// reservedFor is how many milliseconds an ImportReserve without an Attempt holds its seats.
 const reservedFor = 60_000
 
 // ImportBookings stores bookings that another system has made. Usher did not take their payments, so it cannot refund
@@ -24,6 +24,8 @@ type ImportBookings struct {
 	Items []ImportedBooking
 	// Firsts, unless empty, has the first event of each item, in place of Event.
 	Firsts []uint32
+	// Attempt, unless zero, makes the items with ImportReserve wait for a SettleImport.
+	Attempt ImportAttempt
 }
 
 // ImportedBooking is a booking as the other system knows it. Order.Reference is its number in that system, by which a repeated
@@ -40,10 +42,11 @@ type ImportedBooking struct {
 
 	Step     ImportStep
 	Reserved uint32 // the hold of an earlier ImportReserve, which is released first; 0 for none
+	OrderNo  uint32 // with an Attempt: the same for all bookings of an order
 }
 
 // ImportStep says what to do with an ImportedBooking. The bookings of one order may be in several groups, so the engine reserves them
-// all before it imports any.
+// all before it imports any: see import_reserved.go. Before ImportSettleVersion, it sent each again with Reserved.
 type ImportStep uint8
 
 // The steps. The numbers are in the log and never change.
@@ -62,11 +65,20 @@ const (
 	ImportPromised = 3 // a waiting room has promised its places; Version is how many it could have had
 	ImportOutdated = 4 // an event has entered or left its span
 	ImportReserved = 5 // Hold is a hold, and not a booking
+	ImportBusy     = 6 // another attempt has reserved the order
 )
 
 var opImportBookings = opcode.Define[ImportBookings](opcode.Op{Number: 22, Since: 8, Office: true})
 
 func (*ImportBookings) Op() *opcode.Op { return opImportBookings }
+
+// MinVersion implements [opcode.Versioned].
+func (c *ImportBookings) MinVersion() uint32 {
+	if c.Attempt.ID != 0 {
+		return ImportSettleVersion
+	}
+	return 0
+}
 
 // Fields implements [fields.Value].
 func (c *ImportBookings) Fields(f *fields.Fields) {
@@ -95,6 +107,11 @@ func (c *ImportBookings) Fields(f *fields.Fields) {
 	f.U32s(&c.Firsts, MaxImport)
 	for i := range c.Items {
 		c.Items[i].listStay(f)
+	}
+	f.U64(&c.Attempt.ID)
+	f.U32(&c.Attempt.Home)
+	for i := range c.Items {
+		f.U32(&c.Items[i].OrderNo)
 	}
 }
 
@@ -137,7 +154,7 @@ func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
 	granted := make([]inventory.Granted, len(c.Items))
 	for i := range c.Items {
 		firstConflict := len(out.Conflicts)
-		granted[i], out.Err = o.importOne(now, c.firstOf(i), c.Items[i], out)
+		granted[i], out.Err = o.importOne(now, c.Attempt, c.firstOf(i), c.Items[i], out)
 		if out.Err != nil {
 			return // the later items fail too; a retried import resumes here
 		}
@@ -173,7 +190,7 @@ func (c *ImportBookings) check(o *Office) error {
 }
 
 // importOne takes the step of one item. A refusal of the item is not an error.
-func (o *Office) importOne(now int64, first uint32, b ImportedBooking, out *shard.Result) (inventory.Granted, error) {
+func (o *Office) importOne(now int64, attempt ImportAttempt, first uint32, b ImportedBooking, out *shard.Result) (inventory.Granted, error) {
 	// A reserved booking has passed the checks, and the rest of its order may be imported already.
 	if b.Reserved != 0 && o.seats.ReleaseImport(now, first, b.Reserved) {
 		b.Override = true
@@ -185,15 +202,17 @@ func (o *Office) importOne(now int64, first uint32, b ImportedBooking, out *shar
 	if known := o.Known(first, &b); known.Booking != 0 {
 		return inventory.Granted{Event: known.Event, Hold: known.Booking, Token: o.CompareImport(known, first, &b)}, nil
 	}
+	if r := o.reservationOf(first, &b); r != nil {
+		if isRetry := r.Attempt == attempt; isRetry {
+			return inventory.Granted{Event: r.Event, Hold: r.Hold, Token: ImportReserved}, nil
+		}
+		return inventory.Granted{Event: first, Token: ImportBusy}, nil
+	}
 	if b.Seen.isOutdated(o) {
 		return inventory.Granted{Event: first, Token: ImportOutdated}, nil
 	}
 
-	ttl := int64(inventory.MinTTL)
-	if b.Step == ImportReserve {
-		ttl = reservedFor
-	}
-	holds, err := o.seats.HoldImport(now, first, &b.Import, ttl, out)
+	holds, err := o.holdImport(now, attempt, first, &b, out)
 	switch {
 	case errors.Is(err, inventory.ErrSeatsUnavailable):
 		return inventory.Granted{Event: out.Event, Version: o.seats.Event(out.Event).Version()}, nil
@@ -208,15 +227,34 @@ func (o *Office) importOne(now int64, first uint32, b ImportedBooking, out *shar
 	if b.Step == ImportReserve {
 		return inventory.Granted{Event: first, Hold: holds[0].Hold, Token: ImportReserved}, nil
 	}
+	return inventory.Granted{Event: first, Hold: o.bookImport(now, first, holds[0].Hold, &b)}, nil
+}
 
-	booking := o.seats.SellImport(now, first, holds[0].Hold, &b.Import)
+// holdImport holds a booking's seats for as long as its step needs them.
+func (o *Office) holdImport(now int64, attempt ImportAttempt, first uint32, b *ImportedBooking, out *shard.Result) ([]inventory.Granted, error) {
+	switch {
+	case b.Step != ImportReserve:
+		return o.seats.HoldImport(now, first, &b.Import, inventory.MinTTL, out)
+	case attempt.ID == 0:
+		return o.seats.HoldImport(now, first, &b.Import, reservedFor, out)
+	}
+	holds, err := o.seats.ReserveImport(now, first, &b.Import, out)
+	if err == nil {
+		o.reserveImport(now, attempt, first, holds[0].Hold, *b)
+	}
+	return holds, err
+}
+
+// bookImport books the held seats of a booking, and returns its number.
+func (o *Office) bookImport(now int64, first, hold uint32, b *ImportedBooking) uint32 {
+	booking := o.seats.SellImport(now, first, hold, &b.Import)
 	o.write(first).orders.store(o.gen, orderRecord{Booking: booking, Order: b.Order.acceptedAt(b.BookedAt), Imported: true, BookedAt: b.BookedAt})
 	o.setImportedPlaces(first, booking, b.Places)
 	for i, places := range b.LaterPlaces {
 		record := o.seats.BundleOf(first, booking).Parts[1+i]
 		o.setImportedPlaces(record.Event, record.Booking, places)
 	}
-	return inventory.Granted{Event: first, Hold: booking}, nil
+	return booking
 }
 
 func (o *Office) noteImportedSpan(now int64, holds []inventory.Granted) {

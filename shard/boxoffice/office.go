@@ -29,6 +29,7 @@ type Office struct {
 	moves  moves
 
 	renewals renewals
+	imports  imports
 	mailed   mailCounts
 	pauses   mailPauses
 	series   seriesCounts // derived from the slots
@@ -62,6 +63,7 @@ func New(seats *shard.State) *Office {
 	o.unpaid.init()
 	o.moves.init(seats)
 	o.renewals.init()
+	o.imports.init()
 	o.mailed.init()
 	o.pauses.init()
 	o.rescheduled = newReschedules()
@@ -76,7 +78,8 @@ func (o *Office) Seats() *shard.State { return o.seats }
 
 // Empty reports whether the office has never been used. It is then left out of snapshots and digests.
 func (o *Office) Empty() bool {
-	return len(o.slots) == 0 && o.unpaid.last() == 0 && o.moves.last() == 0 && o.renewals.campaigns.last() == 0 && o.mailed.last() == 0 && o.pauses.last() == 0
+	hasNoMail := o.mailed.last() == 0 && o.pauses.last() == 0
+	return len(o.slots) == 0 && o.unpaid.last() == 0 && o.moves.last() == 0 && o.renewals.campaigns.last() == 0 && hasNoMail && o.imports.isEmpty()
 }
 
 // InUse reports whether the office has stored anything about an event. Until then claims need not pass through it.
@@ -236,7 +239,7 @@ func (o *Office) EventDue(event uint32) int64 {
 
 // GroupDue is NextDue for the records that belong to no event.
 func (o *Office) GroupDue() int64 {
-	return min(o.unpaid.due(), o.moves.due(), o.mailed.due(), o.rescheduled.due(), o.pauses.due())
+	return min(o.unpaid.due(), o.moves.due(), o.mailed.due(), o.rescheduled.due(), o.pauses.due(), o.imports.reserved.due())
 }
 
 // Step does work that is due. The group's leader proposes it when NextDue has passed.
@@ -259,6 +262,7 @@ func (c *Step) apply(o *Office, now int64, out *shard.Result) {
 	left -= o.mailed.forget(now, left)
 	left -= o.rescheduled.forget(now, left)
 	left -= o.pauses.forget(now, left)
+	left -= o.imports.reserved.forget(now, left)
 
 	// Cancellations have a budget of their own.
 	toEnd := min(int(c.Limit), cancelledAtOnce)

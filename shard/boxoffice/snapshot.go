@@ -16,32 +16,34 @@ import (
 
 // Kinds of frames, in the order in which a snapshot has them. The numbers never change.
 const (
-	frameHeader       frame.Kind = 1
-	frameUnpaidOrders frame.Kind = 2
-	frameMoves        frame.Kind = 3
-	frameCampaigns    frame.Kind = 58
-	frameRenewals     frame.Kind = 59
-	frameMailCounts   frame.Kind = 70
-	frameReschedules  frame.Kind = 71
-	frameMailPauses   frame.Kind = 143
-	frameFile         frame.Kind = 4  // for each event with a file; its ledgers follow
-	frameEvicted      frame.Kind = 60 // in place of a file's frames: its summary, which its blocks follow
-	frameTerms        frame.Kind = 5
-	frameOrders       frame.Kind = 6
-	framePaid         frame.Kind = 7
-	frameWaitlist     frame.Kind = 8
-	frameResale       frame.Kind = 9
-	frameCheckins     frame.Kind = 10
-	frameVouchers     frame.Kind = 35
-	frameRound        frame.Kind = 40
-	frameJournal      frame.Kind = 55
-	frameSellers      frame.Kind = 56
-	frameMail         frame.Kind = 57
-	frameAdjustments  frame.Kind = 100
-	frameAssignments  frame.Kind = 101
-	frameConfirms     frame.Kind = 104
-	frameLastingKeys  frame.Kind = 117
-	frameTrailer      frame.Kind = 255
+	frameHeader          frame.Kind = 1
+	frameUnpaidOrders    frame.Kind = 2
+	frameMoves           frame.Kind = 3
+	frameCampaigns       frame.Kind = 58
+	frameRenewals        frame.Kind = 59
+	frameMailCounts      frame.Kind = 70
+	frameReschedules     frame.Kind = 71
+	frameMailPauses      frame.Kind = 143
+	frameReservedImports frame.Kind = 24
+	frameImportDecisions frame.Kind = 25
+	frameFile            frame.Kind = 4  // for each event with a file; its ledgers follow
+	frameEvicted         frame.Kind = 60 // in place of a file's frames: its summary, which its blocks follow
+	frameTerms           frame.Kind = 5
+	frameOrders          frame.Kind = 6
+	framePaid            frame.Kind = 7
+	frameWaitlist        frame.Kind = 8
+	frameResale          frame.Kind = 9
+	frameCheckins        frame.Kind = 10
+	frameVouchers        frame.Kind = 35
+	frameRound           frame.Kind = 40
+	frameJournal         frame.Kind = 55
+	frameSellers         frame.Kind = 56
+	frameMail            frame.Kind = 57
+	frameAdjustments     frame.Kind = 100
+	frameAssignments     frame.Kind = 101
+	frameConfirms        frame.Kind = 104
+	frameLastingKeys     frame.Kind = 117
+	frameTrailer         frame.Kind = 255
 )
 
 // Magic is how an office's snapshot begins.
@@ -56,7 +58,10 @@ const maxFrame = 1 << 30
 var ErrBadSnapshot = errors.New("usher: corrupt box office snapshot")
 
 func (o *Office) ofGroup() []anyLedger {
-	return []anyLedger{o.unpaid.ledger, o.moves.ledger, o.renewals.campaigns, o.renewals.ledger, o.mailed.ledger, o.rescheduled, o.pauses.ledger}
+	return []anyLedger{
+		o.unpaid.ledger, o.moves.ledger, o.renewals.campaigns, o.renewals.ledger, o.mailed.ledger, o.rescheduled, o.pauses.ledger,
+		o.imports.reserved, o.imports.decisions,
+	}
 }
 
 // Digest returns a hash that is equal for equal offices; 0 for an empty one.
@@ -218,7 +223,7 @@ func (o *Office) checkInMemory(withHistory bool) error {
 }
 
 func (o *Office) checkGroup(withHistory bool) error {
-	return errors.Join(checkAll(o.ofGroup()), o.unpaid.check(), o.checkMoves(withHistory), o.checkRenewals(), o.checkSeriesCounts())
+	return errors.Join(checkAll(o.ofGroup()), o.unpaid.check(), o.checkMoves(withHistory), o.checkRenewals(), o.checkImports(), o.checkSeriesCounts())
 }
 
 // checkNights verifies the money of the file's bundles. It is not part of checkFile, which runs before the office has the file.

@@ -69,8 +69,7 @@ func (f *findings) visitMentions(o *boxoffice.Office, booking uint32) {
 	if !mayBeImported {
 		return
 	}
-	bookedAt := o.Seats().Event(f.at.event).Booking(booking).BookedAt
-	if !f.predatesErasure(bookedAt) || !o.Seats().BookingIsShown(f.at.event, booking) {
+	if !f.predatesErasure(f.storedAt(o, booking)) || !o.Seats().BookingIsShown(f.at.event, booking) {
 		return
 	}
 

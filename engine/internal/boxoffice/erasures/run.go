@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/boxoffice/imports"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
@@ -156,6 +157,9 @@ func (r *run) searches(at eventRef) bool {
 
 // eraseGroup erases the person in a group's events. Unpaid orders go first, before the bookings that they may become.
 func (r *run) eraseGroup(ctx context.Context, g int, events []eventRef) error {
+	if err := r.settleImports(ctx, g); err != nil {
+		return err
+	}
 	if err := r.eraseCheckouts(ctx, g); err != nil {
 		return err
 	}
@@ -171,6 +175,24 @@ func (r *run) eraseGroup(ctx context.Context, g int, events []eventRef) error {
 		return err
 	}
 	return r.eraseInvitations(ctx, g, events)
+}
+
+// settleImports turns the imports that were reserved before the erasure into bookings, which the search finds, or ends them.
+func (r *run) settleImports(ctx context.Context, g int) error {
+	var open []boxoffice.OpenImport
+	if err := r.viewOffice(g, func(o *boxoffice.Office) { open = o.OpenImports() }); err != nil {
+		return err
+	}
+	log := imports.Log{View: r.viewOffice, Commit: r.commit}
+	for _, attempt := range open {
+		if attempt.First > r.Until[g] {
+			continue
+		}
+		if err := log.GiveUp(ctx, attempt.ImportAttempt, g); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // endPayments stops tracking the payments whose provider options, which may contain personal data, are gone. With force, it

@@ -124,13 +124,23 @@ func (f *findings) ownsBooking(o *boxoffice.Office, n uint32) bool {
 		return false // another holder's reference can be any number
 	}
 
-	if f.predatesErasure(b.BookedAt) {
+	if f.predatesErasure(f.storedAt(o, n)) {
 		return true
 	}
 
 	// A newer booking is covered too if its payment began before the erasure.
 	c, ok := o.Seats().Checkout(b.Checkout)
 	return ok && c.Booking == n && f.predatesErasure(c.Began)
+}
+
+// storedAt returns when the group got the data of booking n, in unix ms. An imported booking is stored when its seats are reserved.
+func (f *findings) storedAt(o *boxoffice.Office, n uint32) int64 {
+	e := o.Seats().Event(f.at.event)
+	b := e.Booking(n)
+	if hold, ok := e.Hold(b.Hold); ok && o.Order(f.at.event, n).Imported {
+		return min(hold.HeldAt(), b.BookedAt)
+	}
+	return b.BookedAt
 }
 
 // visitBooking adds the person's booking n with the payments for its moves, which are booking records of their own.
