@@ -17,6 +17,8 @@
 //   - Each seat's history is linearizable, and no rejection or linearizable read is stale.
 //   - Every node ends with exactly the acknowledged writes, and replicas have equal digests.
 //   - The provider has kept exactly the price of the booked tickets, and no view shows a part of a booking.
+//   - An imported order is whole or absent, whether or not its call is retried.
+//   - A single node starts after a torn write, and refuses to start if its last append is corrupt.
 //   - Every moment of the backup outside its reported gaps restores to a consistent cut.
 //   - Every node sells again 15 s after the last fault, or 25 s with erasures.
 //   - No node stops without a reason, no call hangs, and no client gets an unexpected error.
@@ -36,7 +38,7 @@
 //   - cmd/usher, signals, raw sockets, peer TLS, Stripe and browsers. Most clients call the engine, and so bypass the routes' permissions.
 //   - Upgrades, backup files, and days that pass while a cluster runs.
 //   - Real kernels and disks. TCP has no backoff here, a sector is written whole or not at all, and a disk never lies about an fsync.
-//   - Some features: imports, reissues, disputes, counter sales, exports, changes of holds, prices and charts, exchanges of package
+//   - Some features: reissues, disputes, counter sales, exports, changes of holds, prices and charts, exchanges of package
 //     tickets, the vouchers and fees of spans, staff and sessions, venue webhooks, the automatic pace, bookings under a guarantee,
 //     and isolated copies.
 //

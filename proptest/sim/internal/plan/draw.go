@@ -148,6 +148,8 @@ func Draw(seed uint64) Plan {
 	if r.IntN(2) == 0 {
 		p.drawNewAddresses(r)
 	}
+	p.Imports = r.IntN(2) == 0
+	p.SingleNode = r.IntN(3) == 0
 	return p
 }
 

@@ -70,6 +70,10 @@ type Plan struct {
 	Confirm bool
 	// Stock adds a stock with deliveries, stocktakes, a limit for one product, returns and write-offs.
 	Stock bool
+	// Imports adds orders over several events, which are imported around the faults.
+	Imports bool
+	// SingleNode adds a node outside the cluster, whose last append is torn or corrupted again and again.
+	SingleNode bool
 	// These add steps to the buyers of the other workloads.
 	Guests, Vouchers, Resale, Waitlist, Door bool
 	// Disaster says how a run with Backup ends: one machine gets a restore, and the others come back with their old disks.
@@ -146,6 +150,8 @@ func (p *Plan) settings() *flag.FlagSet {
 	}
 	s.BoolVar(&p.EarlyFaults, "early-faults", p.EarlyFaults, "")
 	s.BoolVar(&p.Stock, "stock", p.Stock, "")
+	s.BoolVar(&p.Imports, "imports", p.Imports, "")
+	s.BoolVar(&p.SingleNode, "single-node", p.SingleNode, "")
 	s.BoolVar(&p.Prepaid, "prepaid", p.Prepaid, "")
 	s.BoolVar(&p.Confirm, "confirm", p.Confirm, "")
 	for name, v := range p.features() {

@@ -56,6 +56,7 @@ func RarePaths() []string {
 		"unit written off", "return after eviction",
 		"line held by a guarantee", "promised seat refused", "last seats promised", "promise kept after a retry",
 		"kept money refunded", "ticket type sold out", "tax refunded", "audit entry from an outbox",
+		"order imported", "import retried", "import abandoned", "interrupted import settled", "torn append dropped", "corrupt last append refused",
 		"backup gap", "moment in a gap", MeetAtNodes, MeetAtGateway, Rehearsal,
 	}
 	for _, k := range kinds {

@@ -120,7 +120,8 @@ func checkState(ctx context.Context, e *engine.Engine) error {
 			return err
 		}
 	}
-	return errors.Join(checkStock(ctx, e), checkRevocations(ctx, e), enginetest.Check(e))
+	const isLatest = true
+	return errors.Join(checkImports(ctx, e, isLatest), checkStock(ctx, e), checkRevocations(ctx, e), enginetest.Check(e))
 }
 
 func seatsIn(ev *event, parts []engine.HoldItem) (ids []string) {

@@ -193,7 +193,8 @@ func checkCut(ctx context.Context, e *engine.Engine, moment time.Duration) error
 	if err := checkCutBookings(ctx, e, moment, missing); err != nil {
 		return err
 	}
-	return errors.Join(checkRevocations(ctx, e), enginetest.Check(e))
+	const isLatest = false
+	return errors.Join(checkImports(ctx, e, isLatest), checkRevocations(ctx, e), enginetest.Check(e))
 }
 
 // checkCutSeats checks that each seat map shows exactly the seats of the restored bookings, so that a multi-event booking is in

@@ -148,6 +148,9 @@ func createEvents() {
 	if script.Tour {
 		createTour()
 	}
+	if script.Imports {
+		createImportEvents()
+	}
 }
 
 func createEvent(change func(*engine.EventSpec)) *event {

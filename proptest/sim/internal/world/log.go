@@ -21,6 +21,8 @@ var rareMessages = []struct{ phrase, counter string }{
 	{"clearing log suffix", "log suffix replaced"},
 	{"has lost its leader", "early election"},
 	{"evicted ended events", "event evicted"},
+	{"last append was interrupted", "torn append dropped"},
+	{"settled an import", "interrupted import settled"},
 	{"backup has a gap", "backup gap"},
 }
 

@@ -125,6 +125,8 @@ func startClients(clients *sync.WaitGroup) {
 	start(script.Tour, runTour)
 	start(script.Guarantee, runGuarantee)
 	start(script.Stock, runStock)
+	start(script.Imports, runImports)
+	start(script.SingleNode, runSingleNode)
 	start(script.Mail, postpone)
 	start(script.Gateway, startWatchers)
 	start(script.Cancellation, cancelEvent)

@@ -49,7 +49,8 @@ func (s *shop) maySee(b engine.Booking) bool {
 
 func (s *shop) store(change engine.FeedItem) {
 	b := change.Booking
-	if b.EventID == stockID && s.maySee(b) { // its workload checks the stock
+	isCheckedByWorkload := b.EventID == stockID || slices.Contains(importEvents, b.EventID)
+	if isCheckedByWorkload && s.maySee(b) {
 		return
 	}
 	kernel.Trace("%s: change %s: %s is %s with %d tickets", s.name, change.ID, b.BookingID, b.Status, len(b.Tickets))
