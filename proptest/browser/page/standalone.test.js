@@ -72,7 +72,7 @@ test('the page takes over a shop’s ticket, below a path and without a websocke
   await ada.page.reload();
   await ada.queueIs('waiting');
   assert.equal((await room.call('GET', '/room')).waiting, 1);
-  await ada.counts('#queue [data-key=leave]:visible', 0); // only the shop can end its visitor's place
+  await ada.counts('#queue .leave:not([hidden])', 0); // only the shop can end its visitor's place
   await admit();
   assert.equal(await reachesShop(ada), ticket);
 });
