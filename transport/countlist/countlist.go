@@ -145,9 +145,6 @@ func open(ctx context.Context, file []byte, o Options) (*spreadsheet.Sheet, erro
 	for _, other := range sheet.Others {
 		sheet.AskWhichSheet(other)
 	}
-	if sheet.Hidden > 0 {
-		sheet.Refuse(sheet.Header.Number, errors.New("the sheet has hidden rows: show them if they count, and delete them if not"))
-	}
 	return sheet, nil
 }
 

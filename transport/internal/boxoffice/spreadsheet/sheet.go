@@ -65,6 +65,7 @@ func Open(ctx context.Context, data []byte, l *Layout, o Options) (*Sheet, error
 	s := newSheet(t, l, mapped)
 	if t.Header.Number > 0 {
 		s.checkMapping(o.Columns)
+		s.checkHiddenRows()
 		if o.Review != nil {
 			if err := o.Review(s); err != nil {
 				return nil, err
@@ -76,6 +77,13 @@ func Open(ctx context.Context, data []byte, l *Layout, o Options) (*Sheet, error
 		s.Others = append(s.Others, newSheet(other, l, mapped))
 	}
 	return s, ctx.Err()
+}
+
+// checkHiddenRows stops the import, since a row may be hidden to leave it out, or only by a filter that somebody has left on.
+func (s *Sheet) checkHiddenRows() {
+	if i := slices.IndexFunc(s.hidden, func(row int) bool { return row > s.Header.Number }); i >= 0 {
+		s.Ask(s.hidden[i], noOption, noKey, "the sheet has hidden rows: show them if they count, and delete them if not")
+	}
 }
 
 // Explain converts Open's *chart.BadChart, which suits only the import of charts, into an *UnclearError.

@@ -30,8 +30,8 @@ type Table struct {
 	Warnings []chart.Problem // what was uncertain in reading it
 	Others   []*Table        // with tableOptions.Compare, the other sheets that have a header
 	Sheets   []string
-	Hidden   int  // how many rows are hidden, as by a filter. They are read like the others
-	Date1904 bool // the workbook counts days from 1904, not from 1900
+	hidden   []int // the numbers of the hidden rows that have text, ascending
+	Date1904 bool  // the workbook counts days from 1904, not from 1900
 	ctx      context.Context
 	rows     func(yield func(Row) bool)
 }

@@ -2,7 +2,6 @@ package spreadsheet
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 
@@ -16,8 +15,9 @@ type grid struct {
 	runs     []run
 	row      Row // the row being read; its cells are reused for the next row
 	merged   []merged
-	hidden   int
-	clipped  bool // there are cells to the right of maxColumns
+	hidden   []int // as in Table
+	isHidden bool  // the row being read
+	clipped  bool  // there are cells to the right of maxColumns
 	date1904 bool
 }
 
@@ -41,15 +41,16 @@ func (g *grid) begin(number int, hidden bool) error {
 	if number > 0 {
 		g.row.Number = min(number, math.MaxInt32)
 	}
-	if hidden {
-		g.hidden++
-	}
+	g.isHidden = hidden
 	return nil
 }
 
 // end stores the current row as a run of equal rows, unless it is empty.
 func (g *grid) end(rows int) error {
 	if cells := g.row.Cells; len(cells) > 0 {
+		if g.isHidden {
+			g.hidden = append(g.hidden, g.row.Number)
+		}
 		textBytes := 0
 		for _, cell := range cells {
 			textBytes += len(cell)
@@ -125,7 +126,7 @@ func (g *grid) finish() error {
 }
 
 func (g *grid) table(name string) *Table {
-	t := &Table{Sheet: name, Hidden: g.hidden, Date1904: g.date1904, ctx: g.cost.ctx, rows: func(yield func(Row) bool) {
+	t := &Table{Sheet: name, hidden: g.hidden, Date1904: g.date1904, ctx: g.cost.ctx, rows: func(yield func(Row) bool) {
 		for _, r := range g.runs {
 			for i := range r.rows {
 				if !yield(Row{Number: r.number + i, Cells: r.cells, typed: r.typed}) {
@@ -134,14 +135,9 @@ func (g *grid) table(name string) *Table {
 			}
 		}
 	}}
-	warn := func(problem string) {
-		t.Warnings = append(t.Warnings, chart.Problem{Where: "sheet " + name, Problem: problem})
-	}
-	if g.hidden > 0 {
-		warn(fmt.Sprintf("has hidden rows, which were read like the others (%d)", g.hidden))
-	}
 	if g.clipped {
-		warn("has cells to the right of column " + ColumnLetters(maxColumns-1) + ": they were not read")
+		problem := "has cells to the right of column " + ColumnLetters(maxColumns-1) + ": they were not read"
+		t.Warnings = append(t.Warnings, chart.Problem{Where: "sheet " + name, Problem: problem})
 	}
 	return t
 }

@@ -110,8 +110,20 @@ func TestMergedCells(t *testing.T) {
 	if err != nil || text(got) != "2:1|10 3:1|11 4:1|12 7:|13" {
 		t.Fatalf("%v, %v", text(got), err)
 	}
-	if len(got.Warnings) != 1 || got.Warnings[0].String() != "sheet Plan: has hidden rows, which were read like the others (1)" {
-		t.Errorf("warnings %v", got.Warnings)
+}
+
+func TestHiddenLineStopsTheImport(t *testing.T) {
+	layout := &Layout{Fields: []Field{{Name: "seat"}}, IsHeader: func(_ []bool, n int) bool { return n > 0 }}
+	const header, seat = `<c t="inlineStr"><is><t>seat</t></is></c>`, `<c><v>1</v></c>`
+	for rows, stops := range map[string]bool{
+		`<row>` + header + `</row><row>` + seat + `</row><row hidden="1">` + seat + `</row>`: true,
+		`<row>` + header + `</row><row hidden="1"/><row>` + seat + `</row>`:                  false,
+		`<row hidden="1">` + header + `</row><row>` + seat + `</row>`:                        false,
+	} {
+		sheet, err := Open(t.Context(), workbookOf(t, map[string]string{"xl/worksheets/sheet1.xml": sheetOf(rows)}), layout, Options{})
+		if err != nil || (sheet.Err() != nil) != stops {
+			t.Errorf("%s: %v, %v", rows, err, sheet.Err())
+		}
 	}
 }
 
