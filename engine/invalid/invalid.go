@@ -28,12 +28,16 @@ const (
 	OtherCurrency   Subcode = "other_currency"    // the new tickets are priced in another currency
 	NotAStay        Subcode = "not_a_stay"        // the booking's nights can only be cancelled or exchanged one by one
 	NotASpan        Subcode = "not_a_span"        // the events do not follow one another
+	MissingNight    Subcode = "missing_night"     // a stay would run across a date on which its series has no event
 	TooManyNights   Subcode = "too_many_nights"
 	TooManyTickets  Subcode = "too_many_tickets"
 	SettingsTooLong Subcode = "settings_too_long" // all settings of an event together
 	EndsTooEarly    Subcode = "ends_too_early"    // a period ends before it begins
 	InThePast       Subcode = "in_the_past"
-	KeyInUse        Subcode = "key_in_use" // by another channel of the event
+	KeyInUse        Subcode = "key_in_use"     // by another channel of the event
+	Guessable       Subcode = "guessable"      // a voucher, an invitation or a channel's key. AllowGuessable allows it
+	DropsSettings   Subcode = "drops_settings" // another chart would drop blocks, allotments, prices or limits. An override allows it
+	ReleasesEarly   Subcode = "releases_early" // a postponement would leave the end of a block behind. An override allows it
 	NotAnEmail      Subcode = "not_an_email"
 	NotAURL         Subcode = "not_a_url"
 )

@@ -9,6 +9,7 @@ import (
 	"net/http"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/transport/unclear"
 )
 
@@ -16,6 +17,7 @@ import (
 type Problem struct {
 	Status     int                `json:"status"`
 	Code       string             `json:"code"`
+	Subcode    invalid.Subcode    `json:"subcode"`
 	Title      string             `json:"title"`
 	Detail     string             `json:"detail"`
 	Retryable  bool               `json:"retryable"`
@@ -25,6 +27,13 @@ type Problem struct {
 	Questions  []unclear.Question `json:"questions"`  // what is ambiguous in an uploaded file
 	CheckinID  string             `json:"checkin_id"` // set with the code already_checked_in
 	RequestID  string             `json:"-"`
+}
+
+// flagsFor has the flags that set the fields which a refusal's detail names, by subcode.
+var flagsFor = map[invalid.Subcode]string{
+	invalid.Guessable:     "--allow-guessable",
+	invalid.DropsSettings: "--override, and --rename and --rename-category of usher event chart",
+	invalid.ReleasesEarly: "--override, and --until of usher event block",
 }
 
 const mayBeDone = "it may have been done all the same"
@@ -37,6 +46,9 @@ func (p *Problem) Error() string {
 	text = fmt.Sprintf("%s (%d %s)", text, p.Status, p.Code)
 	if p.Status >= http.StatusInternalServerError && p.RequestID != "" { // the server logs 5xx errors with this id
 		text += "; request id " + p.RequestID
+	}
+	if flags := flagsFor[p.Subcode]; flags != "" {
+		text += "; see " + flags
 	}
 	if p.Outcome == "unknown" {
 		text += "; " + mayBeDone

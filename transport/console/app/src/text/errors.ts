@@ -20,12 +20,16 @@ function sentenceForSubcode({ subcode }: UsherError): string | undefined {
     case 'other_currency': return t('The new tickets are priced in another currency. Refund the order, and sell them separately.');
     case 'not_a_stay': return t('The dates of this order can only be exchanged or refunded one by one.');
     case 'not_a_span': return t('Some of these dates take place at the same time, or out of order, so one order cannot have them all.');
+    case 'missing_night': return t('The series has no event on one of these dates. Add that date first.');
     case 'too_many_nights': return t('This order would have had too many different dates. Sell the others in a new order.');
     case 'too_many_tickets': return t('This order would have too many tickets. Sell the others in a new order.');
     case 'settings_too_long': return t('The event’s settings would be too large. Remove ticket types, fees or prices that you do not need.');
     case 'ends_too_early': return t('This would end before it begins. Check both times.');
     case 'in_the_past': return t('This time has passed. Choose a later one.');
     case 'key_in_use': return t('Another channel of the event has this key. Choose another.');
+    case 'guessable': return t('This is easy to guess. Use a random code or key of at least 8 characters.');
+    case 'drops_settings': return t('Blocks, channels, prices or limits would be lost with this chart. Say which places only have new names, or accept the loss.');
+    case 'releases_early': return t('Some blocks would end long before the new date. Give them a later end first.');
     case 'not_an_email': return t('Enter one e-mail address, such as ann@example.org.');
     case 'not_a_url': return t('Enter a whole web address that begins with https://, such as https://example.com/page.');
     default: return undefined;
