@@ -85,6 +85,11 @@ func (m *importer) spanNights(ctx context.Context, item *importing, listed []Imp
 	if len(item.LaterNights) > 0 {
 		return listed, nil
 	}
+	for i := 1; i < len(span.Nights); i++ {
+		if err := catalog.NoDateMissing(span.Nights[i-1], span.Nights[i]); err != nil {
+			return nil, err
+		}
+	}
 	return convert(span.Nights, func(ref *catalog.Event) ImportNight {
 		return ImportNight{EventID: ref.ID, SeatIDs: item.SeatIDs, Areas: item.Areas}
 	}), nil

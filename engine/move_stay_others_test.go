@@ -97,6 +97,7 @@ func TestStayStaysInItsOrganizersSeries(t *testing.T) {
 	create := func(venue string, day int) string {
 		spec := eventAt(venue, day)
 		spec.Series = "nights"
+		spec.ShowTime = checkIn
 		return must(e.CreateEvent(organizer(t, venue), spec))(t).EventID
 	}
 	first := create("arena", 1)

@@ -16,7 +16,7 @@ func (e *instance) findNights(ctx context.Context, eventID, name, lastID string)
 	if name != "" {
 		return e.catalog.Package(ctx, eventID, name)
 	}
-	return e.catalog.Span(ctx, eventID, lastID)
+	return e.catalog.SpanForSale(ctx, eventID, lastID)
 }
 
 func (e *instance) nightsToSell(ctx context.Context, eventID, name, lastID string) (*catalog.Package, error) {

@@ -18,8 +18,8 @@ import (
 // Spans reads spans. A span has up to 64 consecutive events of a series, such as the nights of a stay. To sell or change a span,
 // set Through in the request of [Engine.Hold], [Engine.Quote] or [Engine.MoveBooking].
 //
-// All methods have these errors: ErrUnknownEvent, *InvalidError about "through" if the two events make no span, ErrNotOnSale if
-// an event between them is unpublished and the caller is not its staff, and read errors.
+// All methods have these errors: ErrUnknownEvent, *InvalidError about "through" if the two events make no span, or one with a
+// missing night, ErrNotOnSale if an event between them is unpublished and the caller is not its staff, and read errors.
 type Spans struct{ eng *Engine }
 
 // Spans returns the reads of stays and journeys.
@@ -66,7 +66,7 @@ func (e *instance) findSpan(ctx context.Context, span SpanQuery) (*catalog.Packa
 	if err := cmp.Or(e.check(ctx), requireID("event_id", span.EventID), requireID("through", span.Through)); err != nil {
 		return nil, err
 	}
-	return e.catalog.Span(ctx, span.EventID, span.Through)
+	return e.catalog.SpanForSale(ctx, span.EventID, span.Through)
 }
 
 func requireID(field, id string) error {

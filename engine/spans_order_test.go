@@ -20,8 +20,16 @@ import (
 // dateOf returns the date of an inn's night.
 func dateOf(night int) string { return firstNight.AddDate(0, 0, 1+night).Format(time.DateOnly) }
 
+// checkIn is a show time. Only the events of a span that have one may skip dates.
+const checkIn = "15:00"
+
 // everyOtherNight gives the events of an inn the nights 0, 2, 4 and so on.
-func everyOtherNight(i int, s *engine.EventSpec) { s.EventDate = dateOf(2 * i) }
+func everyOtherNight(i int, s *engine.EventSpec) {
+	s.EventDate = dateOf(2 * i)
+	s.ShowTime = checkIn
+}
+
+func everyTenthNight(i int, s *engine.EventSpec) { everyOtherNight(5*i, s) }
 
 // asTrip makes the events of an inn the legs of one trip, which leave every 20 minutes from 23:00.
 func asTrip(leg int, s *engine.EventSpec) { leaveAfter(20 * leg)(s) }
@@ -39,7 +47,16 @@ func innNight(night int) engine.EventSpec {
 	return engine.EventSpec{VenueID: "inn", ChartID: "inn", Series: "inn", EventDate: dateOf(night), Prices: prices}
 }
 
-func (n *inn) addNight(night int) error { return errOf(n.CreateEvent(n.t.Context(), innNight(night))) }
+// nightBetween is a further night for an inn that was opened with everyOtherNight.
+func nightBetween(night int) engine.EventSpec {
+	spec := innNight(night)
+	spec.ShowTime = checkIn
+	return spec
+}
+
+func (n *inn) addNight(night int) error {
+	return errOf(n.CreateEvent(n.t.Context(), nightBetween(night)))
+}
 
 func (n *inn) postpone(event, toNight int) error {
 	return changeSpec(n.t, n.Engine, n.ids[event], func(s *engine.EventSpec) { s.EventDate = dateOf(toNight) })
@@ -187,7 +204,7 @@ func TestNightThatHasMissedANewHoldIsWithdrawn(t *testing.T) {
 	t.Parallel()
 	n := openInn(t, 3, everyOtherNight)
 	place := func(night int) string {
-		placed, _, err := n.Parts().Events.Create(t.Context(), new(settings.Spec(innNight(night))), txn.Key{})
+		placed, _, err := n.Parts().Events.Create(t.Context(), new(settings.Spec(nightBetween(night))), txn.Key{})
 		noError(t, err)
 		return placed.EventID()
 	}

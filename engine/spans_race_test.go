@@ -69,7 +69,7 @@ func TestStalledChangeOfAStayIgnoresChangesElsewhere(t *testing.T) {
 	shift := s.stalledMove(2, 3)
 	noError(t, n.addNight(20))
 	noError(t, n.postpone(4, 7))
-	other := innNight(5)
+	other := nightBetween(5)
 	other.Series = "annex"
 	must(n.CreateEvent(t.Context(), other))(t)
 	noError(t, shift())
@@ -103,10 +103,10 @@ func TestStalledRescheduleDoesNotEnterASpan(t *testing.T) {
 
 func TestStalledRescheduleNoticesNewNights(t *testing.T) {
 	t.Parallel()
-	n := openInn(t, 3, func(i int, s *engine.EventSpec) { s.EventDate = dateOf(10 * i) })
+	n := openInn(t, 3, everyTenthNight)
 	reschedule := n.stalledChange(2, toNight(5))
 	for _, night := range []int{4, 6} {
-		n.ids = append(n.ids, must(n.CreateEvent(t.Context(), innNight(night)))(t).EventID)
+		n.ids = append(n.ids, must(n.CreateEvent(t.Context(), nightBetween(night)))(t).EventID)
 	}
 	n.sell(n.stay(3, 4, "101"))
 	wantIs(t, "into a stay of new nights", reschedule(), engine.ErrSettingsChanged)
@@ -119,7 +119,7 @@ func TestStalledRescheduleNoticesNewNights(t *testing.T) {
 
 func TestStalledRescheduleDoesNotEnterAStayWithAGap(t *testing.T) {
 	t.Parallel()
-	n := openInn(t, 4, func(i int, s *engine.EventSpec) { s.EventDate = dateOf(10 * i) })
+	n := openInn(t, 4, everyTenthNight)
 	reschedule := n.stalledChange(3, toNight(17))
 	n.sell(n.stay(0, 2, "101")).cancel(1)
 	wantIs(t, "beside the night that it has given up", reschedule(), engine.ErrSettingsChanged)

@@ -93,7 +93,7 @@ func TestAvailabilityCostsWhatQuotesSay(t *testing.T) {
 		case 1:
 			s.SeatPrices = map[string]engine.SeatPrice{"101": {Money: euros(133_33)}, "103": {Money: euros(77_77)}}
 		case 3:
-			s.Prices = nil
+			s.Prices = categoryPrices{"double": euros(0), "suite": euros(0), "bed": euros(0)}
 			s.Fees = nil
 			s.Taxes = nil
 		}
@@ -102,7 +102,7 @@ func TestAvailabilityCostsWhatQuotesSay(t *testing.T) {
 	rebuilt.Sections[0].Rows[0].Seats[1].Category = "suite"
 	rebuilt.Sections[0].Rows[0].Seats = rebuilt.Sections[0].Rows[0].Seats[1:]
 	putChart(t, n.Engine, "rebuilt", rebuilt)
-	for i, date := range []string{"2030-01-20", "2030-01-21"} {
+	for i, date := range []string{dateOf(4), dateOf(5)} {
 		n.ids = append(n.ids, must(n.CreateEvent(t.Context(), engine.EventSpec{
 			VenueID: "inn", ChartID: "rebuilt", Series: "inn", EventDate: date,
 			Prices: categoryPrices{"double": euros(90_00), "suite": euros(210_00 + int64(i)), "bed": euros(31_00)},
@@ -201,7 +201,7 @@ func TestSpanWatcherFollowsItsNights(t *testing.T) {
 		later(func() { claim(t, n.Engine, n.stay(2, 2, "102")) })
 		n.same("after a claim", next(), "101 103 201 dorm=4")
 
-		spec := engine.EventSpec{VenueID: "inn", ChartID: "inn", Series: "inn", EventDate: "2030-01-03", ShowTime: "12:00"}
+		spec := nightBetween(1)
 		added := must(n.CreateEvent(ctx, spec))(t).EventID
 		n.same("with another night", next(), "101 103 201 dorm=4")
 		later(func() {

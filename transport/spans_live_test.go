@@ -84,7 +84,7 @@ func TestSpanAndPackageAreLive(t *testing.T) {
 		span.exchange(`{"id":2,"priority":{"event_id":%q,"level":"low"}}`, name).field("ok", true)
 
 		// A night is added between two others.
-		added := h.event("2040-06-02", `,"series":"y2040","show_time":"20:00"`)
+		added := h.event("2040-06-02", `,"series":"y2040","show_time":"20:00"`+noCharge)
 		h.claim(added, "bob", placeInPit).is(201)
 		span.untilFree(99)
 		binary.untilFree(99)

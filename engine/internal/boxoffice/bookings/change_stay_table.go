@@ -48,12 +48,41 @@ func (p *stayPlanner) wantedTable() (table []*wantedNight, err error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := p.checkNewNights(table); err != nil {
+		return nil, err
+	}
 	for _, w := range table {
 		if err := p.findPlaces(w); err != nil {
 			return nil, err
 		}
 	}
 	return table, nil
+}
+
+// checkNewNights applies the rules of a sale where the stay gains a night, so that a stay which already skips a date can still change.
+func (p *stayPlanner) checkNewNights(table []*wantedNight) error {
+	for i := 1; i < len(table); i++ {
+		night := table[i-1]
+		next := table[i]
+		if night.own != nil && next.own != nil {
+			continue
+		}
+		if err := catalog.PricedAlike(night.Event, next.Event); err != nil {
+			return err
+		}
+
+		// A request may leave nights out on purpose: by listing the others, or by shifting a stay that has a gap.
+		isLeftOut := func(ref *catalog.Event) bool {
+			return catalog.InOrder(night.Event, ref) < 0 && catalog.InOrder(ref, next.Event) < 0
+		}
+		if p.Stay.Nights != nil || slices.ContainsFunc(p.Stay.span, isLeftOut) {
+			continue
+		}
+		if err := catalog.NoDateMissing(night.Event, next.Event); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (p *stayPlanner) row(ref *catalog.Event) *wantedNight {

@@ -35,14 +35,16 @@ type Event struct {
 	Nonce    [16]byte // tells it from a deleted event with the same ID
 	SeriesNo uint32   // identifies its series, together with Settings.Series
 	Epoch    string   // RawEpoch in hex
-	RawEpoch [16]byte // changes with the chart and after a restore; versions of the seat map compare only within one epoch
+	RawEpoch [16]byte // see MapEpoch; versions of the seat map compare only within one epoch
 
 	Created  int64 // unix ms
 	Offsale  int64 // the end of the sale in unix ms, or 0 if it has none
 	Settings settings.Settings
 	Version  uint32 // the version of Settings, from 1
 	Gated    bool   // a claim needs an admission token from a waiting room
-	Evicted  bool   // as of when this Event was made; the catalog makes a new Event after an eviction
+	// Cancelled makes every report count the event's free places as blocked. The log leaves them free, and ends the sale.
+	Cancelled bool
+	Evicted   bool // as of when this Event was made; the catalog makes a new Event after an eviction
 
 	Chart    *chart.Index // indexed by the seats' numbers in the log; Chart.Shown is in chart order
 	Shape    *heat.Shape
@@ -62,6 +64,7 @@ type Event struct {
 
 	rulesSum       [sha256.Size]byte // see SellsLike; zero outside a series
 	rank           rank
+	hasPrices      bool          // caches Settings.HasPrices
 	hasVoucherList bool          // the event had vouchers outside its settings when this Event was made
 	prunedAt       atomic.Uint64 // 1 + the version of its seat map at the last Catalog.Prune; 0 means never
 
@@ -98,9 +101,23 @@ func (ref *Event) KnownRoom() *Room {
 
 func (ref *Event) RememberRoom(room *Room) { ref.room.Store(room) }
 
-// Stale reports whether this replica has other settings of the event, or has deleted it.
+// MapEpoch returns the epoch of an event's seat map, given that of the log, which changes with the chart and after a restore. A
+// cancellation changes the map without a new version, so it begins an epoch too, and every cache and watcher reads the map again.
+func MapEpoch(epoch [16]byte, cancelled bool) [16]byte {
+	if cancelled {
+		epoch[0] ^= 0xff
+	}
+	return epoch
+}
+
+// IsStaleIn reports whether a state has other settings of the event, or has cancelled or deleted it since.
+func (ref *Event) IsStaleIn(o *boxoffice.Office) bool {
+	return o.SettingsVersion(ref.No) != ref.Version || o.IsCancelled(ref.No) != ref.Cancelled
+}
+
+// Stale is IsStaleIn for this replica.
 func (ref *Event) Stale() (stale bool) {
-	_ = ref.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) { stale = o.SettingsVersion(ref.No) != ref.Version }) // a halted replica fails the caller's next read
+	_ = ref.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) { stale = ref.IsStaleIn(o) }) // a halted replica fails the caller's next read
 	return stale
 }
 

@@ -74,6 +74,7 @@ func (c *Catalog) loadOnce(ctx context.Context, ref *Event) (*Event, error) {
 
 	ref.Gated = ref.Settings.Rules().Gated
 	ref.rank = rankOfSettings(ref.ID, &ref.Settings)
+	ref.hasPrices = ref.Settings.HasPrices()
 	var err error
 	if ref.Settings.Series != "" {
 		ref.rulesSum, err = ref.Settings.UndatedSum()
@@ -135,7 +136,8 @@ func (ref *Event) readFromGroup(secret *[32]byte, eras *[]inventory.Era) error {
 			meta = ev.Meta()
 			ref.Version = o.SettingsVersion(ref.No)
 			ref.past = o.PastSettings(ref.No)
-			ref.RawEpoch = ev.Epoch()
+			ref.Cancelled = o.IsCancelled(ref.No)
+			ref.RawEpoch = MapEpoch(ev.Epoch(), ref.Cancelled)
 			ref.ChartSum = ev.Chart()
 			ref.PlanSum = ev.PlanSum()
 			ref.Created = ev.CreatedAt()

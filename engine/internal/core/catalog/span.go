@@ -33,6 +33,15 @@ var errUnpublished = fmt.Errorf("%w: an event of the span is not published", inv
 // Errors: shard.ErrUnknownEvent, *invalid.Error about the field "through", inventory.ErrNotOnSale if an event between the two is
 // unpublished, and read errors.
 func (c *Catalog) Span(ctx context.Context, firstID, lastID string) (*Package, error) {
+	return c.span(ctx, firstID, lastID, func(*Package) error { return nil })
+}
+
+// SpanForSale is Span, but rejects a span in which a buyer would get a night for nothing.
+func (c *Catalog) SpanForSale(ctx context.Context, firstID, lastID string) (*Package, error) {
+	return c.span(ctx, firstID, lastID, (*Package).checkForSale)
+}
+
+func (c *Catalog) span(ctx context.Context, firstID, lastID string, check func(*Package) error) (*Package, error) {
 	first, err := c.Visible(ctx, firstID)
 	if err != nil {
 		return nil, err
@@ -40,7 +49,7 @@ func (c *Catalog) Span(ctx context.Context, firstID, lastID string) (*Package, e
 	if err := c.Replicas.AwaitFreshness(ctx, directoryGroup); err != nil {
 		return nil, err
 	}
-	p, err := c.readSpan(ctx, first, lastID, mayLag)
+	p, err := c.readSpan(ctx, first, lastID, check, mayLag)
 	if err != errUnlisted && !c.Replicas.MayBeBehind(ctx, err) {
 		return p, err
 	}
@@ -53,7 +62,7 @@ func (c *Catalog) Span(ctx context.Context, firstID, lastID string) (*Package, e
 	if err != nil {
 		return nil, err
 	}
-	p, err = c.readSpan(ctx, first, lastID, isCaughtUp)
+	p, err = c.readSpan(ctx, first, lastID, check, isCaughtUp)
 	if err == errUnlisted { // one of the events has been moved or deleted since
 		return nil, boxoffice.ErrSettingsChanged
 	}
@@ -62,7 +71,7 @@ func (c *Catalog) Span(ctx context.Context, firstID, lastID string) (*Package, e
 
 // readSpan reads this node's replicas. After a catch-up, Visible may return a cached event that is older than the replica, so
 // Local refreshes it.
-func (c *Catalog) readSpan(ctx context.Context, first *Event, lastID string, caughtUp bool) (*Package, error) {
+func (c *Catalog) readSpan(ctx context.Context, first *Event, lastID string, check func(*Package) error, caughtUp bool) (*Package, error) {
 	last, err := c.Visible(ctx, lastID)
 	if err == nil && caughtUp {
 		last, err = c.Local(ctx, last)
@@ -104,6 +113,9 @@ func (c *Catalog) readSpan(ctx context.Context, first *Event, lastID string, cau
 	p := SpanOf(nights)
 	p.Closed = closed
 	p.order = order
+	if err := check(p); err != nil {
+		return nil, err
+	}
 	return p, nil
 }
 
@@ -114,7 +126,7 @@ type CachedSpans struct {
 	order  *seriesOrder
 }
 
-// Find returns a span, or nil unless all its events are in the cache, published and on sale.
+// Find returns a span, or nil unless all its events are in the cache, published and on sale, and SpanForSale would accept it.
 func (s *CachedSpans) Find(first *Event, lastID string) *Package {
 	if first.Settings.Series == "" || s.readOrder(first) != nil {
 		return nil
@@ -136,6 +148,9 @@ func (s *CachedSpans) Find(first *Event, lastID string) *Package {
 			return nil
 		}
 		if ref.Settings.Unpublished || !l.sells(now) {
+			return nil
+		}
+		if i > 0 && !mayFollow(nights[i-1], ref) {
 			return nil
 		}
 		nights[i] = ref
