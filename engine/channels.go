@@ -55,7 +55,9 @@ func (eng *Engine) ChannelAccess(ctx context.Context, r ChannelRequest) (a Chann
 		}
 		ref = v.Event
 		a.Channel = names[i]
-		seats, a.Areas = placesKeptFor(v, a.Channel)
+		if !v.Cancelled {
+			seats, a.Areas = placesKeptFor(v, a.Channel)
+		}
 		return nil
 	}); err != nil {
 		return ChannelAccess{}, err

@@ -42,7 +42,7 @@ func hideSales(areas []AreaCount) {
 }
 
 // SeatCounts counts an event's seats by status:
-// Available + Held + Booked + Blocked == Total.
+// Available + Held + Booked + Blocked == Total. A cancelled event has none available: its free seats count as blocked.
 type SeatCounts struct {
 	Total     int `json:"total"`
 	Available int `json:"available"`
@@ -92,7 +92,7 @@ type Event struct {
 	OffsaleBeforeSeconds *int `json:"offsale_before_seconds,omitempty"`
 	// SettingsVersion is 1 for a new event, and grows with each change of its settings, but not of its seats.
 	SettingsVersion uint32      `json:"settings_version"`
-	Epoch           string      `json:"epoch"`   // 32 hex digits; changes only when the event is restored from a backup
+	Epoch           string      `json:"epoch"`   // 32 hex digits; changes with a new chart, a cancellation, or a restore from a backup
 	Version         uint64      `json:"version"` // grows with each change of seats
 	Seats           SeatCounts  `json:"seats"`
 	Areas           []AreaCount `json:"areas,omitempty"` // in chart order
@@ -149,7 +149,7 @@ func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.
 		ev.TicketTypeStates = typeStates(v, ev.TicketTypeInfo)
 		ev.Presales = presalesFor(identityFrom(ctx), v.Event)
 		ev.ResaleClosed = bookings.WhyResaleIsClosed(v) != ""
-		if withChannels {
+		if withChannels && !v.Cancelled {
 			ev.Channels = channelCounts(v.Inventory())
 		}
 		return nil
@@ -183,6 +183,10 @@ func eventOf(v txn.View, now time.Time) Event {
 	seats := v.Head()
 	s := &v.Settings
 	counts := seats.Counts()
+	if v.Cancelled {
+		counts.Blocked += counts.Available
+		counts.Available = 0
+	}
 	removed := seats.Seats() - seats.SeatsInChart() // the log counts seats that a new chart lacks as blocked
 	ev := Event{
 		EventID: v.ID, StockID: s.StockID, VenueID: s.VenueID, EventDate: s.EventDate, ShowTime: s.ShowTime, Space: s.Space, Timezone: s.Timezone,

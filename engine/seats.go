@@ -14,7 +14,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// An event's epoch changes with a restore or a new chart. The log knows a seat by a number that never changes, and callers by its
+// An event's epoch changes with a restore, a new chart or its cancellation. The log knows a seat by a number that never changes, and callers by its
 // position in the current chart, ref.Chart.Shown(), which may lack it (chart.NoSeat).
 
 // SeatStatus is a seat's status, in the two-bit code of SeatMap.Packed.
@@ -57,6 +57,14 @@ type SeatMap struct {
 // Status returns the status of seat i, 0 ≤ i < Seats.
 func (m *SeatMap) Status(i int) SeatStatus {
 	return SeatStatus(m.Packed[i>>2]>>(2*uint(i&3))) & 3
+}
+
+func (m *SeatMap) blockAvailable() {
+	for i := range m.Seats {
+		if m.Status(i) == SeatAvailable {
+			m.Packed[i>>2] |= byte(SeatBlocked) << (2 * uint(i&3))
+		}
+	}
 }
 
 // SeatChange is a seat's status after a change.
@@ -139,6 +147,9 @@ func (e *instance) seatMap(ctx context.Context, eventID string, minVersion uint6
 		return nil, err
 	}
 	result.Packed = ref.InChartOrder(result.Packed)
+	if ref.Cancelled {
+		result.blockAvailable()
+	}
 	if ref.Settings.IsStock() {
 		hideSales(result.Areas)
 	}
@@ -190,7 +201,7 @@ func changesSince(ctx context.Context, ref *catalog.Event, reader txn.Reader, si
 			if from > out.Version {
 				return fmt.Errorf("%w: event %s is at version %d, not at %d", ErrEpochChanged, ref.ID, out.Version, from)
 			}
-			raw[i] = ev.ChangedSince(from, nil)
+			raw[i] = seatsSince(ref, ev, from)
 			out.Deltas[i] = Delta{From: from, To: out.Version, Areas: areasSince(ref, ev, from)}
 		}
 		return nil
@@ -209,7 +220,7 @@ func areaCounts(ref *catalog.Event, ev inventory.Head) []AreaCount {
 	}
 	out := make([]AreaCount, len(ref.Chart.Shown().Areas()))
 	for i := range ev.Areas() {
-		a := ev.Area(i)
+		a := areaOf(ref, ev, i)
 		position := ref.Chart.AreaPlace(uint32(i))
 		if position == chart.NoSeat {
 			continue
@@ -222,11 +233,39 @@ func areaCounts(ref *catalog.Event, ev inventory.Head) []AreaCount {
 	return out
 }
 
+// areaOf counts the free places of a cancelled event as blocked.
+func areaOf(ref *catalog.Event, ev inventory.Head, no int) inventory.AreaInfo {
+	a := ev.Area(no)
+	if ref.Cancelled {
+		a.Blocked += a.Free()
+	}
+	return a
+}
+
+// seatsSince and areasSince count all places of a cancelled event as changed since version 0, at which callers take them to be free.
+func seatsSince(ref *catalog.Event, ev *inventory.Event, version uint64) []inventory.Change {
+	if !ref.Cancelled || version > 0 {
+		return ev.ChangedSince(version, nil)
+	}
+	all := make([]inventory.Change, ev.Seats())
+	for seat := range ev.Seats() {
+		all[seat] = inventory.Change{Seat: seat, Status: ev.Status(seat)}
+	}
+	return all
+}
+
 func areasSince(ref *catalog.Event, ev *inventory.Event, version uint64) []AreaFree {
+	changed := ev.AreasChangedSince(version, nil)
+	if ref.Cancelled && version == 0 {
+		changed = nil
+		for no := range ev.Areas() {
+			changed = append(changed, uint32(no))
+		}
+	}
 	var out []AreaFree
-	for _, no := range ev.AreasChangedSince(version, nil) {
+	for _, no := range changed {
 		if position := ref.Chart.AreaPlace(no); position != chart.NoSeat {
-			out = append(out, AreaFree{Index: position, Free: int(ev.Area(int(no)).Free())})
+			out = append(out, AreaFree{Index: position, Free: int(areaOf(ref, ev, int(no)).Free())})
 		}
 	}
 	slices.SortFunc(out, func(a, b AreaFree) int { return cmp.Compare(a.Index, b.Index) })
@@ -236,6 +275,9 @@ func areasSince(ref *catalog.Event, ev *inventory.Event, version uint64) []AreaF
 func seatChanges(ref *catalog.Event, raw []inventory.Change) []SeatChange {
 	out := make([]SeatChange, 0, len(raw))
 	for _, c := range raw {
+		if ref.Cancelled && c.Status == inventory.Available {
+			c.Status = inventory.Blocked
+		}
 		if position := ref.Chart.Place(c.Seat); position != chart.NoSeat {
 			out = append(out, SeatChange{Seat: position, Status: SeatStatus(c.Status)})
 		}

@@ -103,7 +103,7 @@ func readLevels(ctx context.Context, ref *catalog.Event, reader txn.Reader) (lev
 
 func addLevel(l Levels, v txn.View, item string) {
 	if no, found := v.Chart.FindArea(item); found {
-		a := v.Head().Area(no)
+		a := areaOf(v.Event, v.Head(), no)
 		l[item] = Level{Free: int(a.Free()), Held: int(a.Held), Sold: int(a.Booked), Blocked: int(a.Blocked), OnHand: int(a.OnHand())}
 	}
 }

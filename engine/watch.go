@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/internal/core/watch"
-	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
 )
 
 // Watcher follows the seats of one event on the local replica. It has no queue: a slow reader gets one larger delta. Only Close
@@ -36,6 +36,10 @@ func (eng *Engine) Watch(ctx context.Context, eventID string, from Cursor) (*Wat
 	if err != nil {
 		return nil, err
 	}
+	ref, err = e.catalog.Local(ctx, ref) // a cancellation may have begun an epoch just now
+	if err != nil {
+		return nil, err
+	}
 	if from.Epoch != "" && from.Epoch != ref.Epoch {
 		return nil, ErrEpochChanged
 	}
@@ -47,8 +51,8 @@ func (e *instance) watch(ref *catalog.Event, at uint64) *eventWatcher {
 }
 
 // Next waits for a change since the last delta, and returns the net change. Errors: that of ctx or of the ended engine;
-// ErrClosed; ErrUnknownEvent if the event was deleted; ErrEpochChanged if it has moved to another chart: read its SeatMap, and
-// watch from there.
+// ErrClosed; ErrUnknownEvent if the event was deleted; ErrEpochChanged if it has moved to another chart or was cancelled: read its
+// SeatMap, and watch from there.
 func (watcher *Watcher) Next(ctx context.Context) (Delta, error) {
 	w := watcher.impl.(*eventWatcher)
 	for {
@@ -79,9 +83,9 @@ func (watcher *Watcher) Next(ctx context.Context) (Delta, error) {
 func (w *eventWatcher) cursor() (c Cursor, err error) {
 	var epoch [16]byte
 	deleted := false
-	err = txn.Group(w.e.replicas, w.ref.Group, func(s *shard.State) {
-		facts := s.Facts(w.ref.No)
-		epoch = facts.Epoch
+	err = w.e.replicas.Reader(w.ref.Group).ViewOffice(func(o *boxoffice.Office) {
+		facts := o.Seats().Facts(w.ref.No)
+		epoch = catalog.MapEpoch(facts.Epoch, o.IsCancelled(w.ref.No))
 		c.Version = facts.Version
 		deleted = facts.Deleted
 	})

@@ -15,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/internal/core/watch"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
 )
 
 // EventDelta is the net change of one of the events that an AllWatcher follows.
@@ -143,14 +144,17 @@ func (watcher *AllWatcher) Next(ctx context.Context) (EventDelta, error) {
 func (w *allWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, error) {
 	var version uint64
 	var epoch [16]byte
-	err := txn.Group(w.e.replicas, ev.Group, func(s *shard.State) {
-		facts := s.Facts(ev.No)
+	cancelled := false
+	err := w.e.replicas.Reader(ev.Group).ViewOffice(func(o *boxoffice.Office) {
+		facts := o.Seats().Facts(ev.No)
 		version = facts.Version
-		epoch = facts.Epoch
+		cancelled = o.IsCancelled(ev.No)
+		epoch = catalog.MapEpoch(facts.Epoch, cancelled)
 	})
 	knownVersion, known := w.at[ev]
 	newEpoch := known && knownVersion != notSelected && epoch != w.epochs[ev] // such as after a move to another chart
-	upToDate := version <= knownVersion && !newEpoch
+	mayBeUnseen := cancelled && !known                                        // a cancellation raises no version
+	upToDate := version <= knownVersion && !newEpoch && !mayBeUnseen
 	if err != nil || upToDate {
 		return nil, err
 	}
@@ -169,8 +173,13 @@ func (w *allWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, err
 			ref, changes, err = changesSince(ctx, ref, txn.AsIs, 0)
 		}
 	default:
+		ref, err = w.e.catalog.Local(ctx, ref)
+		if err != nil {
+			return nil, err
+		}
 		first := w.begin(ref)
-		if version <= first {
+		missesCancellation := ref.Cancelled && first == 0 && w.from[ref.ID].Epoch != ref.Epoch
+		if version <= first && !missesCancellation {
 			w.at[ev] = first
 			w.epochs[ev] = epoch
 			return nil, nil
@@ -215,10 +224,11 @@ func (eng *Engine) Cursors(ctx context.Context) (map[string]Cursor, error) {
 	}
 	all := make(map[string]Cursor)
 	if _, err := e.replicas.EachRunningGroup(ctx, func(group int) error {
-		return txn.Group(e.replicas, group, func(s *shard.State) {
-			for no := range s.Events() {
-				if ev := s.Facts(uint32(no)); !ev.Deleted {
-					all[ev.ID] = Cursor{Epoch: hex.EncodeToString(ev.Epoch[:]), Version: ev.Version}
+		return e.replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
+			for no := range uint32(o.Seats().Events()) {
+				if ev := o.Seats().Facts(no); !ev.Deleted {
+					epoch := catalog.MapEpoch(ev.Epoch, o.IsCancelled(no))
+					all[ev.ID] = Cursor{Epoch: hex.EncodeToString(epoch[:]), Version: ev.Version}
 				}
 			}
 		})

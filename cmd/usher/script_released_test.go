@@ -31,6 +31,9 @@ func answersAsBefore(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	base := map[string]string{"api": ts.Getenv(args[0]), "ops": ts.Getenv(args[0] + "_OPS")}
 	corrected := correctionsOf(ts, args[1])
+	for _, ignored := range args[2:] {
+		maps.DeleteFunc(corrected, func(line string, _ bool) bool { return strings.Contains(line, "."+ignored+": ") })
+	}
 	asked := 0
 	var unexpected []string
 	for line := range strings.Lines(ts.ReadFile(args[1])) {

@@ -2,6 +2,7 @@ package machine
 
 import (
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -32,14 +33,14 @@ func TotalsOf(m Machine) Totals {
 	case *Directory:
 		return Totals{Charts: m.Dir.Charts(), Events: m.Dir.Len()}
 	case *Seats:
-		t := shardTotals(m.State)
+		t := shardTotals(m.State, m.Office)
 		addRooms(&t, m)
 		return t
 	}
 	return Totals{}
 }
 
-func shardTotals(state *shard.State) Totals {
+func shardTotals(state *shard.State, office *boxoffice.Office) Totals {
 	totals := Totals{Charts: state.Charts.Len(), Checkouts: state.CountOpenCheckouts()}
 	for event := range uint32(state.Events()) {
 		if state.Deleted(event) {
@@ -48,6 +49,10 @@ func shardTotals(state *shard.State) Totals {
 		summary := state.Head(event) // an archived event has this too
 		totals.Events++
 		counts := summary.Counts()
+		if office.IsCancelled(event) {
+			counts.Blocked += counts.Available
+			counts.Available = 0
+		}
 		totals.Seats += uint64(summary.Seats())
 		totals.Available += uint64(counts.Available)
 		totals.Held += uint64(counts.Held)

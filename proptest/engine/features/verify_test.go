@@ -213,7 +213,7 @@ func (w *world) verifySeats(n *night) {
 			want = engine.SeatBooked
 		case n.taken(p, held) > 0:
 			want = engine.SeatHeld
-		case p.channel != "":
+		case p.channel != "" || n.cancelled:
 			want = engine.SeatBlocked
 		}
 		same(m.Status(i), want, "seat", n.layout[p], "of", n.id)
@@ -221,6 +221,10 @@ func (w *world) verifySeats(n *night) {
 	for _, got := range m.Areas {
 		p := n.layout.find(got.AreaID)
 		want := engine.AreaCount{AreaID: got.AreaID, Capacity: p.capacity, Free: n.free(p), Held: n.taken(p, held), Booked: n.taken(p, valid)}
+		if n.cancelled {
+			want.Blocked = want.Free
+			want.Free = 0
+		}
 		same(got, want, "an area of", n.id)
 	}
 }

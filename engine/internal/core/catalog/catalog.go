@@ -150,8 +150,8 @@ func (c *Catalog) Current(ctx context.Context, ref *Event) (*Event, error) {
 
 // Local returns the newest version of ref on this node, which may be behind the leader.
 func (c *Catalog) Local(ctx context.Context, ref *Event) (*Event, error) {
-	version := ref.Version
-	if err := c.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) { version = o.SettingsVersion(ref.No) }); err != nil || version == ref.Version {
+	stale := false
+	if err := c.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) { stale = ref.IsStaleIn(o) }); err != nil || !stale {
 		return ref, err
 	}
 	return c.Reload(ctx, ref)

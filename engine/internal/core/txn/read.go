@@ -79,7 +79,7 @@ func local(ctx context.Context, event *catalog.Event, fn func(View) error) error
 		stale := false
 		group := event.Replicas.Reader(event.Group)
 		viewErr := group.ViewOffice(func(office *boxoffice.Office) {
-			stale = office.SettingsVersion(event.No) != event.Version
+			stale = event.IsStaleIn(office)
 			if !stale {
 				err = fn(View{Event: event, Office: office, Now: group.Now()})
 			}

@@ -136,7 +136,11 @@ func seatsIn(ev *event, parts []engine.HoldItem) (ids []string) {
 
 // expectedMap returns each seat's status, and the buyers' standing places by status and area.
 func (ev *event) expectedMap() (want []engine.SeatStatus, standing map[engine.SeatStatus]map[string]int) {
-	want = slices.Repeat([]engine.SeatStatus{engine.SeatAvailable}, seatCount)
+	unsold := engine.SeatAvailable
+	if ev.isCancelled() {
+		unsold = engine.SeatBlocked
+	}
+	want = slices.Repeat([]engine.SeatStatus{unsold}, seatCount)
 	standing = map[engine.SeatStatus]map[string]int{engine.SeatHeld: {}, engine.SeatBooked: {}}
 
 	// The seats of requestEvent's presale are blocked unless a buyer has them.
@@ -162,6 +166,9 @@ func (ev *event) expectedMap() (want []engine.SeatStatus, standing map[engine.Se
 	return want, standing
 }
 
+// isCancelled is for audits, which run once the workloads have ended.
+func (ev *event) isCancelled() bool { return ev == cancelledEvent && cancelBegun }
+
 // compare checks a seat map against what the buyers have. The short holds on the lawn must have expired.
 func (ev *event) compare(m *engine.SeatMap) error {
 	want, standing := ev.expectedMap()
@@ -173,7 +180,11 @@ func (ev *event) compare(m *engine.SeatMap) error {
 	for _, got := range m.Areas {
 		held := standing[engine.SeatHeld][got.AreaID]
 		booked := standing[engine.SeatBooked][got.AreaID]
-		if got.Held != held || got.Booked != booked || got.Free != got.Capacity-held-booked {
+		free := got.Capacity - held - booked
+		if ev.isCancelled() {
+			free = 0
+		}
+		if got.Held != held || got.Booked != booked || got.Free != free {
 			return fmt.Errorf("an area of %s is %+v, but buyers hold %d places and have booked %d", ev.id, got, held, booked)
 		}
 	}
