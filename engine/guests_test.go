@@ -11,12 +11,18 @@ import (
 	"github.com/usherhq/usher/engine/guest"
 )
 
+// noCharge returns the prices of a free event on the chart "small".
+func noCharge() categoryPrices { return categoryPrices{"stalls": euros(0), "circle": euros(0)} }
+
 // guestEvent creates an event with guest checkout on the chart "small".
 func guestEvent(t *testing.T, e *engine.Engine, spec engine.EventSpec) string {
 	spec.VenueID = "club"
 	spec.EventDate = "2099-06-01"
 	spec.ChartID = "small"
 	spec.GuestCheckout = true
+	if spec.Prices == nil {
+		spec.Prices = noCharge()
+	}
 	return must(e.CreateEvent(t.Context(), spec))(t).EventID
 }
 

@@ -441,7 +441,7 @@ func TestMailHasTheNamesThatBuyersSee(t *testing.T) {
 	c.Sections[0].Rows[0].Kind = chart.RowTable
 	c.Categories[0].DisplayName = "Dinner"
 	putChart(t, r.e, "cabaret", c)
-	r.event = must(r.e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "club", EventDate: "2099-01-01", ChartID: "cabaret", GuestCheckout: true}))(t).EventID
+	r.event = must(r.e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "club", EventDate: "2099-01-01", ChartID: "cabaret", GuestCheckout: true, Prices: noCharge()}))(t).EventID
 	r.sell("ada", "A-1")
 	if got := r.want("ada tickets 1")[0].Orders[0].Events[0].Tickets[0]; got.Section != "Terrace" || got.RowKind != "table" || got.Category != "Dinner" {
 		t.Errorf("%+v", got)

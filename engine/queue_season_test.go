@@ -17,6 +17,7 @@ import (
 func fullRoom(t *testing.T, e *engine.Engine, change func(*engine.WaitingRoom)) (ids []string) {
 	for i := range 64 {
 		spec := night(time.Date(2099, time.Month(1+5*min(i/4, 1)), 1+i, 0, 0, 0, 0, time.UTC).Format(time.DateOnly), change)
+		spec.Prices = noCharge()
 		spec.GuestCheckout = i > 0 // so that a guest's place names all the other nights
 		ids = append(ids, must(e.CreateEvent(t.Context(), spec))(t).EventID)
 	}

@@ -14,7 +14,7 @@ import (
 
 // placeNight takes only the first step of a night's creation.
 func (n *inn) placeNight(night int) (p *directory.Placement) {
-	placed, _, err := n.Parts().Events.Create(n.t.Context(), new(settings.Spec(innNight(night))), txn.Key{})
+	placed, _, err := n.Parts().Events.Create(n.t.Context(), new(settings.Spec(nightBetween(night))), txn.Key{})
 	noError(n.t, err)
 	noError(n.t, n.Parts().Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { p = d.Placement(placed.EventID()) }))
 	return p

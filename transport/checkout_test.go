@@ -101,7 +101,7 @@ func TestEachEventOfAHoldHasItsCheckout(t *testing.T) {
 	h, shop, buyer := checkoutServer(t)
 	ann := buyer("ann")
 	h.patch(testEvent, `{"checkout":{"terms_url":"/first"}}`, shop).is(200)
-	second := h.post("/v1/events", `{"venue_id":"hall","event_date":"2030-06-01","chart_id":"hall","checkout":{"ticket_names":"required","terms_url":"/second"}}`, shop).is(201).str("event_id")
+	second := h.post("/v1/events", `{"venue_id":"hall","event_date":"2030-06-01","chart_id":"hall","checkout":{"ticket_names":"required","terms_url":"/second"}`+noCharge+"}", shop).is(201).str("event_id")
 	hold := h.post("/v1/reservations", ofItems(fmt.Sprintf(`{"event_id":%q,"seat_ids":["s1"]},{"event_id":%q,"seat_ids":["s2"]}`, testEventID, second)), ann).is(201).str("hold_id")
 	h.order(hold, `,"accepted_terms":["/first","/second"],"names":{"s1":"Al"}`, ann).invalid("names.s2")
 	h.order(hold, `,"accepted_terms":["/first"],"names":{"s2":"Al"}`, ann).invalid("accepted_terms")

@@ -86,7 +86,7 @@ func TestOrderLinkReachesNothingElse(t *testing.T) {
 func TestOfferLink(t *testing.T) {
 	h := newGuestServer(t, seats(1))
 	taken := h.post("/v1/reservations", reservation("s0"), h.admin).is(201)
-	other := h.night("hall", 1, withGuests)
+	other := h.night("hall", 1, withGuests+`,"prices":{"gold":{"amount":0,"currency":"EUR"}}`)
 	var entry reply
 	for _, email := range []string{"late@example.org", "ann@example.org"} {
 		entry = h.post(testEvent+"/waitlist", `{"quantity":1,"email":"`+email+`"}`, h.guest(testEventID, "").auth(), "Accept-Language: pl").is(201)

@@ -64,7 +64,7 @@ func TestGuestBuysAWholeTable(t *testing.T) {
 	table.Kind = chart.RowTable
 	table.Whole = true
 	h.putChart("tables", hall)
-	event := h.post("/v1/events", `{"venue_id":"hall","event_date":"2030-06-01","chart_id":"tables"`+withGuests+`}`, h.admin).is(201).str("event_id")
+	event := h.post("/v1/events", `{"venue_id":"hall","event_date":"2030-06-01","chart_id":"tables","prices":{"gold":{"amount":0,"currency":"EUR"}}`+withGuests+`}`, h.admin).is(201).str("event_id")
 	var ids []string
 	for _, seat := range table.Seats {
 		ids = append(ids, seat.SeatID)

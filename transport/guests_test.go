@@ -58,6 +58,9 @@ func seatAt(event, seat string) string {
 // night creates an event in June 2030. more is empty or begins with a comma.
 func (h guestServer) night(venue string, day int, more string) string {
 	h.Helper()
+	if !strings.Contains(more, `"prices"`) {
+		more += noCharge
+	}
 	return h.post("/v1/events", fmt.Sprintf(`{"venue_id":%q,"event_date":"2030-06-%02d","chart_id":"hall"%s}`, venue, day, more), h.admin).is(201).str("event_id")
 }
 
@@ -81,6 +84,8 @@ func (h guestServer) mailed() *mail.Message {
 	}
 	return all[0]
 }
+
+const noCharge = `,"prices":{"gold":{"amount":0,"currency":"EUR"},"grey":{"amount":0,"currency":"EUR"}}`
 
 const withGuests, withConfirmedGuests = `,"guest_checkout":true`, `,"guest_checkout":true,"confirm_email":true`
 

@@ -25,7 +25,7 @@ func TestRefusedCallsAcceptNoOffer(t *testing.T) {
 				return next(ctx)
 			}
 		}))
-		_, event := h.roomEvent("2030-06-01", "", roomForTen)
+		_, event := h.roomEvent("2030-06-01", noCharge, roomForTen)
 		key, _, signing := h.key(`{"name":"web","role":"shop"}`, h.keyOf(access.Admin))
 
 		check := func(got reply, refused bool, status int) {

@@ -116,7 +116,7 @@ func TestAShopAcceptsTheHoldOfARequest(t *testing.T) {
 func TestOnlyItsBuyerAcceptsAHoldByReadingIt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newServer(t)
-		id, event := h.roomEvent("2030-06-01", `,"guest_checkout":true`, roomForTen)
+		id, event := h.roomEvent("2030-06-01", withGuests+noCharge, roomForTen)
 		admin := h.keyOf(access.Admin)
 		key, _, signing := h.key(`{"name":"web","role":"shop","venues":["hall"]}`, admin)
 		otherKey, otherShop, otherSigning := h.key(`{"name":"web","role":"shop","venues":["arena"]}`, admin)

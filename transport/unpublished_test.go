@@ -86,7 +86,7 @@ func TestPublishingAndUnpublishing(t *testing.T) {
 	ann := bearer(id, signing, "ann", jwt.MapClaims{"venues": "club"})
 	h.putChart("club", hallChart(10))
 	const event, path = "club:2099-01-01", "/v1/events/club:2099-01-01"
-	h.post("/v1/events", `{"venue_id":"club","event_date":"2099-01-01","chart_id":"club","name":"Secret gig","unpublished":true}`, shop).is(201)
+	h.post("/v1/events", `{"venue_id":"club","event_date":"2099-01-01","chart_id":"club","name":"Secret gig","unpublished":true`+noCharge+"}", shop).is(201)
 
 	h.get("/v1/events?q=secret", shop).count("items", 1).hasHeader("Cache-Control", neverStored)
 	h.get("/v1/events?q=secret").count("items", 0)

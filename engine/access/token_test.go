@@ -207,7 +207,7 @@ func TestGuestTokensTakeTheFastPath(t *testing.T) {
 	e := enginetest.Open(t)
 	hall, err := e.Event(t.Context(), enginetest.Hall(t, e))
 	if err == nil {
-		hall, err = e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "club", EventDate: "2099-01-01", ChartID: hall.ChartID, GuestCheckout: true})
+		hall, err = e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "club", EventDate: "2099-01-01", ChartID: hall.ChartID, Prices: hall.Prices, GuestCheckout: true})
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -35,6 +35,9 @@ func (o *Office) CheckSale(ctx context.Context, q guest.SaleQuery) (check guest.
 
 	mailsTickets := set.MailTo != engine.MailToNobody && !set.IsStandalone()
 	switch {
+	case !set.HasPrices() && len(ref.Prices.Unpriced) > 0:
+		check.CanBuy = false
+		check.Warning = guest.NoPrices
 	case !set.GuestCheckout:
 		if !viaShop {
 			check.Warning = guest.NoSignIn

@@ -116,6 +116,7 @@ type Warning string
 
 // The warnings, the most urgent first.
 const (
+	NoPrices         Warning = "no_prices"          // an earlier release has stored the event with guest checkout and without prices, so it sells nothing
 	NoSignIn         Warning = "no_sign_in"         // there is neither guest checkout nor a key that signs tokens for the venue
 	CodesNeedMail    Warning = "codes_need_mail"    // guests must confirm an address, but the engine sends no mail
 	TicketsNotMailed Warning = "tickets_not_mailed" // guests can buy, but the engine sends no mail

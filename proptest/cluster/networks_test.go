@@ -65,7 +65,7 @@ func TestSharesHoldThroughGatewaysAndAFailover(t *testing.T) {
 	const mailPerRecipient = 4 // below the rate limit of one gateway
 	mail := []string{"--mail", "file://" + t.TempDir(), "--mail-from", "tickets@example.org", "--mail-per-recipient", fmt.Sprint(mailPerRecipient)}
 	c := newCluster(t, process.Config{Shards: 1, Flags: mail})
-	const guests = `,"guest_checkout":true`
+	const guests = `,"guest_checkout":true,"prices":{"seat":{"amount":0,"currency":"EUR"}}`
 	room := guests + `,"onsale_at":"2030-12-01T10:00:00Z","waiting_room":{"max_active":10,"new_per_minute":60}`
 	for _, w := range append(process.Hall(nil), process.CreateEvent(process.Events[0], guests), process.CreateEvent(process.Events[1], room)) {
 		c.Nodes[0].Public().Must(t, http.StatusCreated, w, nil)

@@ -20,7 +20,7 @@ func TestADrawOfTheReleaseIsVerified(t *testing.T) {
 	const event = "hall:2099-05-01:19:30"
 	c := process.Start(t, process.Config{Binary: binary, Alone: true, Shards: 1, Flags: []string{"--trusted-proxy", "127.0.0.0/8"}})
 	api := c.Nodes[0].Public()
-	const room = `,"guest_checkout":true,"onsale_at":"2099-01-01T10:00:00Z","waiting_room":{"max_active":10,"new_per_minute":600}`
+	const room = `,"guest_checkout":true,"prices":{"seat":{"amount":0,"currency":"EUR"}},"onsale_at":"2099-01-01T10:00:00Z","waiting_room":{"max_active":10,"new_per_minute":600}`
 	for _, r := range append(process.Hall(nil), process.CreateEvent(event, room)) {
 		api.Must(t, 201, r, nil)
 	}

@@ -58,6 +58,7 @@ tags:
 
     | `warning` | cause | `can_buy` |
     |---|---|---|
+    | `no_prices` | An earlier release has stored the event with `guest_checkout` and without prices. Set them, or 0 | false |
     | `no_sign_in` | Keys are required, the event has no `guest_checkout`, and no valid `shop` key covers its venue | false |
     | `codes_need_mail` | Guests must confirm an address, but the node sends no mail | false, unless a shop can sell |
     | `tickets_not_mailed` | Guests can buy, but the node sends no mail | true |
@@ -315,7 +316,7 @@ components:
       required: [can_buy]
       properties:
         can_buy: {type: boolean}
-        warning: {type: string, enum: [no_sign_in, codes_need_mail, tickets_not_mailed, unknown_addresses, anonymous_guests, presale_prices_unused], description: 'The most urgent one.'}
+        warning: {type: string, enum: [no_prices, no_sign_in, codes_need_mail, tickets_not_mailed, unknown_addresses, anonymous_guests, presale_prices_unused], description: 'The most urgent one.'}
         unknown_addresses: {type: boolean, description: 'The warning of this name applies, even if `warning` is another. Absent when false.'}
         anonymous_guests: {type: boolean, description: 'The warning of this name applies, even if `warning` is another. Absent when false.'}
         presale_prices_unused: {type: boolean, description: 'The warning of this name applies, even if `warning` is another. Absent when false.'}

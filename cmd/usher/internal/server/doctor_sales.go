@@ -45,9 +45,13 @@ func (n *Doctor) saleWarnings(ctx context.Context, now time.Time) (map[guest.War
 // counter.
 func checkOnlineSales(f *nodeFacts) transport.Finding {
 	const id = "online_sales"
+	unpriced := f.Sales[guest.NoPrices]
 	switch events := f.Sales[guest.NoSignIn]; {
 	case f.Unknown[id] != nil:
 		return cannotTell(id, fmt.Sprintf("The events could not be read: %v", f.Unknown[id]), "")
+	case len(unpriced) > 0:
+		return shouldDo(id, fmt.Sprintf("Nobody can buy these events, since they have guest checkout and no prices: %s. A price can be 0.", namedEvents(unpriced)),
+			"usher event change "+unpriced[0]+" --price CATEGORY=AMOUNT")
 	case len(events) > 0:
 		return shouldDo(id, fmt.Sprintf("Nobody can buy these events online, since they have no guest checkout and their venue has no shop key: %s.", namedEvents(events)),
 			"usher event change "+events[0]+" --guest-checkout")

@@ -10,8 +10,10 @@ import (
 	"context"
 	"slices"
 
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/payment"
@@ -111,11 +113,29 @@ func PlainAmount(v txn.View, hold uint32, seats []uint32) (amount payment.Money,
 	return list.Sum(seats)
 }
 
-// RefuseUnpriced returns an *invalid.FieldError if a hold has a place that had no price when it was held.
+func hasToken(caller *access.Identity) bool {
+	return caller != nil && caller.Role == access.Buyer && caller.KeyID != ""
+}
+
+func hasPrices(list *catalog.PriceList) bool {
+	for range list.ForPlaces() {
+		return true
+	}
+	return false
+}
+
+// RefuseUnpriced returns an *invalid.FieldError if a hold has a place that had no price when it was held. An event without any
+// prices is for a shop that charges its buyers itself, so their tokens, which the shop's page has for holding seats, cannot book it.
 func RefuseUnpriced(ctx context.Context, event *catalog.Event, hold uint32, seats []uint32) error {
 	list, err := event.PricesAt(hold)
-	if err != nil || len(list.Unpriced) == 0 {
+	if err != nil {
 		return err
+	}
+	if caller := event.Catalog.Identity(ctx); hasToken(caller) && !hasPrices(list) {
+		return input.Invalid("prices", "are missing from %s, so only the shop's backend can book it. For a free event, set them to 0", event.ID)
+	}
+	if len(list.Unpriced) == 0 {
+		return nil
 	}
 	return txn.Local(ctx, event, func(v txn.View) error {
 		if terms := v.Office.PriceTerms(v.No, hold); terms.Package.IsNamed() {

@@ -16,9 +16,13 @@ func (s *Settings) HasPrices() bool {
 	return len(s.Packages) > 0
 }
 
-// Unpriced returns the categories that must not be sold for want of a price. An event without any prices is free, and has none.
+// NeedsPrices is false for an event without any prices that only a shop or staff sell, since they may charge for it themselves.
+// Nobody stands between a guest and the booking.
+func (s *Settings) NeedsPrices() bool { return s.GuestCheckout || s.HasPrices() }
+
+// Unpriced returns the categories that must not be sold for want of a price.
 func (s *Settings) Unpriced(x *chart.Index) []string {
-	if !s.HasPrices() {
+	if !s.NeedsPrices() {
 		return nil
 	}
 	return s.WithoutPrice(x)
@@ -47,7 +51,7 @@ func RequirePrices(categories []string) error {
 	if rest := categories[1:]; len(rest) > 0 {
 		others = ", and so are those of " + strings.Join(rest[:min(len(rest), maxNamedCategories)], ", ")
 	}
-	return input.Invalid("prices."+categories[0], "is missing%s: an event with prices needs one for each category, which can be 0", others)
+	return input.Invalid("prices."+categories[0], "is missing%s: an event with prices or guest checkout needs a price for each category, which can be 0", others)
 }
 
 const maxNamedCategories = 20

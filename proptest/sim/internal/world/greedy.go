@@ -30,11 +30,18 @@ const (
 
 var greedyAddress = netip.MustParseAddr("203.0.113.7")
 
+// freeHall returns the prices of a free event on the chart "hall" that guests can buy.
+func freeHall() map[string]engine.Money {
+	prices := seatPrices(0)
+	prices["standing"] = euros(0)
+	return prices
+}
+
 func runGreedyNetwork() {
 	// The second event's sale opens long after the run, so whoever joins its waiting room stays in the lobby.
 	spec := engine.EventSpec{
 		VenueID: "greedy", EventDate: "2099-12-30", ChartID: "hall", IdempotencyKey: "greedy-hall",
-		GuestCheckout: true, HoldSeconds: 3600, Limits: &engine.Limits{NetworkPercent: 1},
+		GuestCheckout: true, Prices: freeHall(), HoldSeconds: 3600, Limits: &engine.Limits{NetworkPercent: 1},
 	}
 	hall := createUnaudited(spec)
 	spec.EventDate = "2099-12-31"
@@ -74,7 +81,7 @@ func runPromisedNetwork() {
 	room.Guarantee = true
 	event := createUnaudited(engine.EventSpec{
 		VenueID: "promised", EventDate: "2099-12-30", ChartID: "hall", IdempotencyKey: "promised-hall", GuestCheckout: true, HoldSeconds: 3600,
-		Limits: &engine.Limits{NetworkPercent: 1, PerHolder: greedyParty}, WaitingRoom: &room,
+		Prices: freeHall(), Limits: &engine.Limits{NetworkPercent: 1, PerHolder: greedyParty}, WaitingRoom: &room,
 	})
 	held := 0
 	var guests sync.WaitGroup
@@ -128,6 +135,7 @@ func runHoarder() {
 	})
 	event := createUnaudited(engine.EventSpec{
 		VenueID: "hoarded", EventDate: "2099-12-30", ChartID: "club", IdempotencyKey: "hoarded-club", GuestCheckout: true, HoldSeconds: 3600,
+		Prices: map[string]engine.Money{"standing": euros(0)},
 	})
 	token, _ := mustCall("the hoarder gets a token", func(ctx context.Context, e *engine.Engine) (guest.Token, error) {
 		return boxoffice.Of(e).GuestToken(ctx, guest.Request{EventID: event})

@@ -22,7 +22,7 @@ func runTakeovers() {
 	room := wideRoom(1)
 	room.MaxActive = 1
 	event := createUnaudited(engine.EventSpec{
-		VenueID: "sign-in", EventDate: "2099-12-30", ChartID: "hall", IdempotencyKey: "sign-in-hall", GuestCheckout: true, WaitingRoom: &room,
+		VenueID: "sign-in", EventDate: "2099-12-30", ChartID: "hall", IdempotencyKey: "sign-in-hall", GuestCheckout: true, Prices: freeHall(), WaitingRoom: &room,
 	})
 	var guests sync.WaitGroup
 	for i := range signingInGuests {

@@ -61,6 +61,7 @@ export function SaleWarnings(tab: EventTabProps) {
     </>
   );
   const advice: Record<Warning, { cause: string; fix?: ComponentChildren }> = {
+    no_prices: { cause: t('This event is sold to guests, but has no prices. Give each category a price, which can be 0.') },
     no_sign_in: {
       cause: t('This event is not sold to guests, and its venue has no shop that signs buyers in.'),
       fix: button(t('Sell online to guests'), (attempt) => sellToGuests(tab, attempt)),
