@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/preview"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
@@ -34,7 +35,8 @@ type ChartChange struct {
 	// of the old one: the base price, and the prices for ticket types and channels. They replace any prices that the new category had.
 	// An entry in Prices then overrides the base price. Parties who wait for the old name then wait for the new one.
 	RenamedCategories map[string]string
-	// Override removes places even if WaitingRoom.Guarantee keeps them for admitted buyers.
+	// Override removes places even if they are blocked, in a channel, priced individually or limited, or if WaitingRoom.Guarantee keeps
+	// them for admitted buyers.
 	Override bool
 }
 
@@ -59,8 +61,9 @@ func (r *ChartChange) move() events.Move {
 // that lists them, and nothing has changed. It also lists the areas that would be smaller than what is held and booked
 // there, with how many places are left.
 //
-// Blocks, channels and seat prices stay with their seats, also if only the ids of these change. Event.Warnings names those that are
-// lost because the chart lacks the seats.
+// Blocks, channels and seat prices stay with their seats, also if only the ids of these change. A move that would lose any of them,
+// a product's limit, or the special prices of a category that it replaces, is rejected with the subcode invalid.DropsSettings. With
+// Override, Event.Warnings names the losses.
 func (eng *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error) {
 	e := instanceOf(eng)
 	request, err := r.fingerprint()
@@ -88,9 +91,9 @@ func (eng *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error
 		},
 	})
 
-	// A missing price stops the move before the log can look at the seats. Sold seats that the chart lacks come first, since they may
-	// rule the chart out.
-	if bad, ok := errors.AsType[*InvalidError](err); ok && strings.HasPrefix(bad.Field, "prices.") {
+	// A missing price or a loss stops the move before the log can look at the seats. Sold seats that the chart lacks come first, since
+	// they may rule the chart out.
+	if bad, ok := errors.AsType[*InvalidError](err); ok && (strings.HasPrefix(bad.Field, "prices.") || bad.Subcode == invalid.DropsSettings) {
 		if _, previewErr := e.previewMove(ctx, r.EventID, r.IfVersion, r.move()); errors.Is(previewErr, ErrSeatsUnavailable) {
 			return Event{}, previewErr
 		}

@@ -135,7 +135,10 @@ func TestGuaranteeNeedsAnOverride(t *testing.T) {
 			return ev.Warnings, err
 		},
 		"chart": func(s *guaranteedSale, _ earlier, override bool) ([]chart.Problem, error) {
-			putChart(s.t, s.Engine, "nine", enginetest.Chart(enginetest.Layout{Seats: 9}))
+			smaller := enginetest.Chart(enginetest.Layout{Seats: 30, Areas: []chart.Area{{AreaID: "pit", Name: "Pit", Category: "standing", Capacity: 100}}})
+			front := &smaller.Sections[0].Rows[0]
+			front.Seats = front.Seats[:9]
+			putChart(s.t, s.Engine, "nine", smaller)
 			change := engine.ChartChange{EventID: s.id, ChartID: "nine", Override: override}
 			if _, err := s.PreviewChartChange(ctx, change); (err == nil) != override {
 				s.t.Errorf("the preview with override %t: %v", override, err)

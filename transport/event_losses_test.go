@@ -38,7 +38,7 @@ func openStudio(t *testing.T, more string) *testServer {
 	return h
 }
 
-func TestChartMoveNamesWhatIsLost(t *testing.T) {
+func TestChartMoveLosesNothingWithoutAnOverride(t *testing.T) {
 	for name, c := range map[string]struct {
 		edits   []string // of the chart
 		more    string   // of the request
@@ -76,6 +76,11 @@ func TestChartMoveNamesWhatIsLost(t *testing.T) {
 				h.post(studioEvent+"/chart", `{"chart_id":"next"}`).invalid("prices.Gold")
 				c.more = `,"prices":{"Gold":` + tenEuros + `}`
 				c.want = c.want[1:]
+			}
+			if len(c.want) > 0 && name != "divided one" {
+				h.post(studioEvent+"/chart", `{"chart_id":"next","dry_run":true`+c.more+"}").is(200).field("chart_move.needs_override", true)
+				h.post(studioEvent+"/chart", `{"chart_id":"next"`+c.more+"}").invalid("chart_id").field("subcode", "drops_settings")
+				c.more += `,"override":true`
 			}
 			moved := h.post(studioEvent+"/chart", `{"chart_id":"next"`+c.more+"}").is(200).warns("warnings", c.want...)
 			moved.field("seats.blocked", c.blocked[0])

@@ -32,6 +32,9 @@ type ChartChange struct {
 	RemovedSeats int `json:"removed_seats"`
 	// Relabeled lists the present ids of the held, booked and listed seats whose section, row or number would change.
 	Relabeled []string `json:"relabeled,omitempty"`
+	// NeedsOverride means that the move would drop blocks, allotments, prices or limits, which Warnings names. It is rejected unless it
+	// renames their places, or has an override.
+	NeedsOverride bool `json:"needs_override,omitempty"`
 	// Warnings are those that the move would return.
 	Warnings []chart.Problem `json:"-"`
 }

@@ -88,6 +88,7 @@ func (b *blockedNight) block() {
 	r := b.request(one)
 	if one.channel != "" {
 		r.ChannelKey = "key of " + one.channel
+		r.AllowGuessable = true
 	}
 	if lasts := property.Pick(b, 0, 7*time.Minute, 20*time.Hour); lasts > 0 {
 		one.until = b.clock.Now().Add(lasts).Truncate(time.Second).UTC()
@@ -122,7 +123,15 @@ func (b *blockedNight) changeIDs() {
 		b.n.layout[p] = id
 	}
 	r.ChartID = b.store(b.n.layout.chart(b.n.names))
-	needWarnings(must(b.e.PreviewChartChange(staff, r)).Warnings, lost)
+	preview := must(b.e.PreviewChartChange(staff, r))
+	needWarnings(preview.Warnings, lost)
+	need(preview.NeedsOverride || len(lost) == 0, "the move needs no override to lose %v", lost)
+	if preview.NeedsOverride {
+		_, err := b.e.ChangeChart(staff, r)
+		same(engine.Code(err), "bad_request", "a move with losses")
+		r.IdempotencyKey = b.unique("key")
+		r.Override = true
+	}
 	ev, _ := send(staff, b.world, "change of chart", (*engine.Engine).ChangeChart, r, nil)
 	needWarnings(ev.Warnings, lost)
 	b.count("lost", lost)

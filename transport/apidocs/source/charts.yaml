@@ -261,9 +261,9 @@ paths:
         - Categories are matched by name. List any changed names in `renamed_categories`, or their prices are lost. Parties on the
           waiting list then wait for the new name, and keep their turn. A party whose category is removed, or renamed without an entry
           there, gets no offer until a chart has that name again.
-        - Blocks, channels and seat prices stay with their seats. `warnings` names
-          [what is lost](/docs/reference/events#moving-to-another-chart), also in a dry run.
-        - If the event has prices, `prices` must give each new category one. A dry run lists the missing ones in `warnings`.
+        - Blocks, channels and seat prices stay with their seats. A move that [would lose any](/docs/reference/events#moving-to-another-chart)
+          gets 400 with the subcode `drops_settings`, unless it has `override`. A dry run lists the losses in `warnings`.
+        - If the event has prices or guests, `prices` must give each new category one. A dry run lists the missing ones in `warnings`.
         - The event gets a new `epoch`, because its seats are renumbered. [Live](/docs/api/live) subscribers receive a full
           snapshot, and then fetch the event's new chart.
       parameters:
@@ -366,6 +366,7 @@ components:
               area_id: {type: string}
               left: {type: integer, format: int64, description: 'How many places are free now.'}
         relabeled: {type: array, items: {type: string}, description: 'The ids of held, booked and listed seats whose section, row or number would change. Tickets that are already printed show the old ones.'}
+        needs_override: {type: boolean, description: 'The move would lose blocks, allotments, prices or limits, which `warnings` names. It needs `renamed`, `renamed_categories` or `override`.'}
         warnings: {type: array, items: {$ref: '#/components/schemas/Warning'}, description: 'Those of the move, such as a category without a price.'}
         problem:
           type: object
@@ -383,6 +384,7 @@ components:
         standing: {type: integer, format: int64, description: 'Places in its areas, with the event''s adjustments.'}
         added_seats: {type: integer, format: int64}
         removed_seats: {type: integer, format: int64}
+        needs_override: {type: boolean, description: 'The move would lose blocks, allotments, prices or limits, which `warnings` names. It needs `renamed`, `renamed_categories` or `override`.'}
         relabeled: {type: array, items: {type: string}, description: 'The present ids of held, booked and listed seats whose section, row or number would change. Absent if there are none.'}
     ChartMove:
       type: object
@@ -406,7 +408,7 @@ components:
           type: object
           description: 'Prices for categories of the new chart. Other categories keep their prices.'
           additionalProperties: {$ref: '#/components/schemas/Money'}
-        override: {type: boolean, default: false, description: 'Lets the new chart remove places that the waiting room has [promised](/docs/reference/waiting-room#what-respects-a-promise).'}
+        override: {type: boolean, default: false, description: 'Accepts the [loss of blocks, allotments, prices and limits](/docs/reference/events#moving-to-another-chart), and lets the new chart remove places that the waiting room has [promised](/docs/reference/waiting-room#what-respects-a-promise).'}
         if_version: {type: integer, format: int64, minimum: 1, description: 'The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`.'}
         dry_run: {type: boolean, default: false, description: 'Changes nothing. The response is the error that the move would get now, or the unchanged event with `chart_move` and `warnings`. Quotas are not checked.'}
     Chart:

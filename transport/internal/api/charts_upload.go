@@ -236,7 +236,7 @@ func (a *API) previewMoves(ctx context.Context, r chartUpload) ([]eventMove, err
 		moves[i] = eventMove{
 			EventID: p.EventID, Possible: p.Err == nil, AddedSeats: p.AddedSeats, RemovedSeats: p.RemovedSeats,
 			Conflicts: problem.Conflicts(firstListed(taken.Conflicts)), Areas: firstListed(taken.Areas),
-			Relabeled: firstListed(p.Relabeled), Warnings: firstListed(p.Warnings),
+			Relabeled: firstListed(p.Relabeled), Warnings: firstListed(p.Warnings), NeedsOverride: p.NeedsOverride,
 		}
 		if p.Err == nil {
 			continue
@@ -252,15 +252,16 @@ func (a *API) previewMoves(ctx context.Context, r chartUpload) ([]eventMove, err
 
 // eventMove is what moving an event to an uploaded chart would do. Its lists are never null.
 type eventMove struct {
-	EventID      string                `json:"event_id"`
-	Possible     bool                  `json:"possible"`
-	AddedSeats   int                   `json:"added_seats"`
-	RemovedSeats int                   `json:"removed_seats"`
-	Conflicts    []problem.Conflict    `json:"conflicts"`
-	Areas        []engine.AreaConflict `json:"areas"`
-	Relabeled    []string              `json:"relabeled"`
-	Warnings     []chart.Problem       `json:"warnings"`
-	Problem      *moveProblem          `json:"problem,omitempty"`
+	EventID       string                `json:"event_id"`
+	Possible      bool                  `json:"possible"`
+	AddedSeats    int                   `json:"added_seats"`
+	RemovedSeats  int                   `json:"removed_seats"`
+	Conflicts     []problem.Conflict    `json:"conflicts"`
+	Areas         []engine.AreaConflict `json:"areas"`
+	Relabeled     []string              `json:"relabeled"`
+	Warnings      []chart.Problem       `json:"warnings"`
+	NeedsOverride bool                  `json:"needs_override,omitempty"`
+	Problem       *moveProblem          `json:"problem,omitempty"`
 }
 
 type moveProblem struct {

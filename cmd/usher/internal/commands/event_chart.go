@@ -18,7 +18,7 @@ type eventChartCmd struct {
 	Price          []string `sep:"none" placeholder:"CATEGORY=AMOUNT" help:"Price of a new category, e.g. 'Box=60.00 EUR'. Repeatable. Other categories keep theirs."`
 	IfVersion      uint32   `placeholder:"N" help:"Change nothing unless the event's settings_version is N."`
 	DryRun         bool     `help:"Only check the move, and show what it would change."`
-	guaranteeFlag
+	Override       bool     `env:"-" help:"Move even if blocks, allotments, prices or limits are lost, or places that the waiting room has promised."`
 	client.WriteFlags
 }
 
@@ -74,4 +74,7 @@ func printChartMove(t *cli.Term, e *previewedMove) {
 		t.Line("%s would get another section, row or number", cli.Counted(n, "held or booked seat"))
 	}
 	t.Warn(e.Warnings)
+	if m.NeedsOverride {
+		t.Notef("the move needs --rename or --rename-category for what only has a new name, or --override")
+	}
 }

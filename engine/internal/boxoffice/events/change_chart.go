@@ -53,6 +53,9 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 	if err := settings.RequirePrices(move.unpriced); err != nil {
 		return nil, nil, err
 	}
+	if _, err := allowedEffects(ctx, ref, move, to); err != nil {
+		return nil, nil, err
+	}
 
 	plan := move.plan
 	newChart := move.index
@@ -87,8 +90,10 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 	}); err != nil {
 		return nil, nil, err
 	}
-	warnings, err = moveWarnings(ctx, ref, move, to.RenamedCategories) // last, since blocks may change while the chart is sent
-	return cmd, append(warnings, m.chargeWarnings(next)...), err
+
+	// Look again, since blocks may change while the chart is sent.
+	effects, err := allowedEffects(ctx, ref, move, to)
+	return cmd, append(effects.all(), m.chargeWarnings(next)...), err
 }
 
 type chartMove struct {
@@ -150,7 +155,7 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 		return nil, err
 	}
 	move := &chartMove{sum: sum, plan: plan, index: grown, next: next, merged: merged, renames: len(to.Renamed) > 0}
-	if ref.Settings.HasPrices() || next.HasPrices() { // a chart with only new categories leaves next without any prices
+	if ref.Settings.HasPrices() || next.NeedsPrices() { // a chart with only new categories leaves next without any prices
 		move.unpriced = next.WithoutPrice(grown)
 	}
 	return move, nil

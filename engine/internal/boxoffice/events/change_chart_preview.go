@@ -30,14 +30,15 @@ func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move)
 	if err != nil {
 		return p, res, err
 	}
-	p.Warnings, err = moveWarnings(ctx, ref, move, to.RenamedCategories)
+	effects, err := effectsOf(ctx, ref, move, to.RenamedCategories)
 	if err != nil {
 		return p, res, err
 	}
 
 	shown := move.index.Shown()
 	p.Seats = shown.Len()
-	p.Warnings = append(p.Warnings, m.chargeWarnings(move.next)...)
+	p.Warnings = append(effects.all(), m.chargeWarnings(move.next)...)
+	p.NeedsOverride = len(effects.losses) > 0 && !to.Override
 	var relabeled []uint32
 	for seat := range uint32(ref.Chart.Len()) {
 		switch {

@@ -72,6 +72,19 @@ func (bs *blocks) warnings(what func(*block) string) (all []chart.Problem) {
 	return all
 }
 
+// summarize words the first few of some warnings as the cause of a rejection.
+func summarize(warnings []chart.Problem) string {
+	const maxCauses = 3
+	var causes []string
+	for _, w := range warnings[:min(len(warnings), maxCauses)] {
+		causes = append(causes, w.Problem)
+	}
+	if more := len(warnings) - len(causes); more > 0 {
+		causes = append(causes, fmt.Sprintf("and %d more", more))
+	}
+	return strings.Join(causes, "; ")
+}
+
 func (b *block) size() string {
 	var pieces []string
 	if len(b.seats) > 0 {

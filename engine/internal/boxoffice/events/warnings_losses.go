@@ -11,14 +11,40 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-func moveWarnings(ctx context.Context, ref *catalog.Event, move *chartMove, renamed map[string]string) ([]chart.Problem, error) {
+// moveEffects are what a move to another chart does to an event's settings.
+type moveEffects struct {
+	prices []chart.Problem
+	// losses need an override. A place that the chart lacks may only have another name, or return with a later chart, and would then be
+	// on general sale at its category's price.
+	losses  []chart.Problem
+	remarks []chart.Problem
+}
+
+func (e moveEffects) all() []chart.Problem { return slices.Concat(e.prices, e.losses, e.remarks) }
+
+// allowedEffects is effectsOf, but rejects losses unless the move has an override.
+func allowedEffects(ctx context.Context, ref *catalog.Event, move *chartMove, to Move) (moveEffects, error) {
+	effects, err := effectsOf(replicas.WithLevel(ctx, replicas.Linearizable), ref, move, to.RenamedCategories) // another node may have just made a block
+	if err != nil || to.Override || len(effects.losses) == 0 {
+		return effects, err
+	}
+	causes := summarize(effects.losses)
+	if ref.Settings.Guarantees() {
+		causes += ". An override would also take places that the waiting room has promised"
+	}
+	return effects, input.Refused(invalid.DropsSettings, "chart_id", "%s. List what only has a new name in renamed or renamed_categories, or set override to accept the loss", causes)
+}
+
+func effectsOf(ctx context.Context, ref *catalog.Event, move *chartMove, renamed map[string]string) (moveEffects, error) {
 	var removed, priced []uint32
 	for position := range uint32(ref.Chart.Shown().Len()) {
 		if seat := ref.Chart.Number(position); move.index.Place(seat) == chart.NoSeat {
@@ -40,7 +66,7 @@ func moveWarnings(ctx context.Context, ref *catalog.Event, move *chartMove, rena
 		}
 		return nil
 	}); err != nil {
-		return nil, err
+		return moveEffects{}, err
 	}
 
 	all := seats.warnings(func(b *block) string {
@@ -54,8 +80,25 @@ func moveWarnings(ctx context.Context, ref *catalog.Event, move *chartMove, rena
 	if len(priced) > 0 {
 		all = append(all, chart.Problem{Where: "seat_prices", Problem: "individual prices are lost for " + plural(len(priced), "seat") + " that the new chart lacks" + seatList(ref.Chart, priced)})
 	}
-	ofCategories, err := categoryLosses(ctx, ref, move.index, renamed)
-	return slices.Concat(move.priceWarnings(), all, ofCategories), err
+	effects := moveEffects{prices: move.priceWarnings(), losses: append(all, lostLimits(ref, move.index)...)}
+	err := effects.addCategories(ctx, ref, move.index, renamed)
+	return effects, err
+}
+
+// lostLimits finds the areas whose new ids take them out of a product with a limit.
+func lostLimits(ref *catalog.Event, next *chart.Index) (all []chart.Problem) {
+	limits := ref.Settings.PerProduct()
+	for no, area := range ref.Chart.Areas() {
+		product := settings.ProductOf(area.AreaID)
+		if limits[product] == 0 || ref.Chart.AreaPlace(uint32(no)) == chart.NoSeat {
+			continue
+		}
+		isRemoved := next.AreaPlace(uint32(no)) == chart.NoSeat
+		if isRemoved || limits[settings.ProductOf(next.Areas()[no].AreaID)] == 0 {
+			all = append(all, chart.Problem{Where: "limits.per_product." + product, Problem: fmt.Sprintf("the limit of %q is lost for an area that the new chart lacks: %s", product, area.AreaID)})
+		}
+	}
+	return all
 }
 
 func (move *chartMove) priceWarnings() (all []chart.Problem) {
@@ -93,16 +136,22 @@ func lostPlaces(v txn.View, next *chart.Index) []blocks {
 	return lost
 }
 
-func categoryLosses(ctx context.Context, ref *catalog.Event, next *chart.Index, renamed map[string]string) (all []chart.Problem, _ error) {
+// addCategories counts a category that disappears as a loss if another appears, which may be the same under a new name.
+func (e *moveEffects) addCategories(ctx context.Context, ref *catalog.Event, next *chart.Index, renamed map[string]string) error {
 	usedBefore, usedAfter := categoriesInUse(ref.Chart), categoriesInUse(next)
 	split := splitCategories(ref.Chart, next, usedBefore, renamed)
 
 	waiting, err := countWaiting(ctx, ref)
+	hasNew := hasNewCategory(usedBefore, usedAfter, renamed)
 	for i, c := range ref.Chart.Chart().Categories {
-		warn := func(format string, args ...any) {
-			all = append(all, chart.Problem{Where: "categories." + c.Name, Problem: fmt.Sprintf(format, args...)})
-		}
 		gone := usedBefore[c.Name] && !usedAfter[c.Name] && renamed[c.Name] == ""
+		list := &e.remarks
+		if gone && hasNew {
+			list = &e.losses
+		}
+		warn := func(format string, args ...any) {
+			*list = append(*list, chart.Problem{Where: "categories." + c.Name, Problem: fmt.Sprintf(format, args...)})
+		}
 		prices := specialPrices(&ref.Settings, c.Name)
 		to := split[c.Name]
 		switch {
@@ -116,7 +165,16 @@ func categoryLosses(ctx context.Context, ref *catalog.Event, next *chart.Index, 
 			warn("the new chart has nothing in the category %q, so %s on the waiting list will get no offer", c.Name, plural(n, "buyer"))
 		}
 	}
-	return all, err
+	return err
+}
+
+func hasNewCategory(usedBefore, usedAfter map[string]bool, renamed map[string]string) bool {
+	added := maps.Clone(usedAfter)
+	for _, name := range renamed {
+		delete(added, name)
+	}
+	maps.DeleteFunc(added, func(name string, isUsed bool) bool { return !isUsed || usedBefore[name] })
+	return len(added) > 0
 }
 
 // splitCategories maps an old category to the new one that some of its seats or areas move into. A renamed category is not new.

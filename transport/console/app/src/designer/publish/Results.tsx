@@ -7,7 +7,7 @@ import { Problem } from '../../ui/Problem';
 import { eventText, RemedyButtons, type Remedies } from './EventChoice';
 import { withLabels } from './losses';
 import { Obstacles } from './Obstacles';
-import type { Moves } from './publication';
+import { dropsSettings, type Moves } from './publication';
 import type { Review } from './review';
 import { trialOf } from './trial';
 
@@ -36,7 +36,8 @@ export function Results({ published: { review, moves }, onReview, onClose, ...re
       </Notice>
       {outcomes.length > 0 && (
         <ul class="publish-events">
-          {ordered.map(([{ event, from }, outcome]) => {
+          {ordered.map(([move, outcome]) => {
+            const { event, from } = move;
             const trial = outcome.is === 'failed' ? trialOf(outcome.error) : undefined;
             return (
               <li key={event.event_id}>
@@ -48,6 +49,7 @@ export function Results({ published: { review, moves }, onReview, onClose, ...re
                 {outcome.is === 'changed' && <p>{t('A colleague has changed this event since it was checked.')}</p>}
                 {trial && <Obstacles {...{ event, trial }} from={from.chart} to={review.chart} actions={!running && <RemedyButtons version={from} trial={trial} {...remedies} />} />}
                 {outcome.is === 'failed' && !trial && <Problem error={outcome.error} />}
+                {outcome.is === 'failed' && dropsSettings(outcome.error) && <Button kind="danger" busy={running} onClick={() => moves.insist(move)}>{t('Accept the loss')}</Button>}
               </li>
             );
           })}

@@ -31,6 +31,8 @@ export type Outcome = { is: 'waiting' | 'changed' } | { is: 'moved'; warnings: A
 
 export const isChanged = (error: unknown) => error instanceof UsherError && error.code === 'settings_changed';
 
+export const dropsSettings = (error: unknown) => error instanceof UsherError && error.subcode === 'drops_settings';
+
 export class Moves {
   readonly outcomes;
   readonly running = signal(false);
@@ -39,6 +41,9 @@ export class Moves {
   /** Idempotency keys. A retry reuses the key while the outcome of the move is unknown. */
   readonly #keys = new Map<Move, string>();
 
+  /** The moves whose losses the person has accepted. */
+  readonly #accepted = new Set<Move>();
+
   constructor(client: Client, target: { chart_id: string; chart_sha256: string }, moves: readonly Move[]) {
     this.#client = client;
     this.#target = target;
@@ -46,10 +51,19 @@ export class Moves {
   }
 
   /** Moves the events that are waiting or have failed, one at a time. It never rejects. */
-  async run(): Promise<void> {
+  run(): Promise<void> {
+    return this.#runAll([...this.outcomes.peek()].filter(([, { is }]) => is === 'waiting' || is === 'failed').map(([move]) => move));
+  }
+
+  /** Moves one event, although it loses blocks, prices or limits. */
+  insist(move: Move): Promise<void> {
+    this.#accepted.add(move);
+    return this.#runAll([move]);
+  }
+
+  async #runAll(left: readonly Move[]): Promise<void> {
     if (this.running.peek()) return;
     this.running.value = true;
-    const left = [...this.outcomes.peek()].filter(([, { is }]) => is === 'waiting' || is === 'failed').map(([move]) => move);
     this.#note(left, { is: 'waiting' });
     for (const [i, move] of left.entries()) {
       const outcome = await this.#move(move);
@@ -65,7 +79,8 @@ export class Moves {
     if (!this.#keys.has(move)) this.#keys.set(move, newKey());
     try {
       const { event_id, settings_version: if_version } = move.event;
-      const request = { path: { event_id }, body: { ...this.#target, prices: move.prices, renamed_categories: move.renamedCategories, if_version }, idempotencyKey: this.#keys.get(move) };
+      const body = { ...this.#target, prices: move.prices, renamed_categories: move.renamedCategories, if_version, ...(this.#accepted.has(move) && { override: true }) };
+      const request = { path: { event_id }, body, idempotencyKey: this.#keys.get(move) };
       const { warnings = [] } = await this.#client.call('POST', '/v1/events/{event_id}/chart', request);
       return { is: 'moved', warnings };
     } catch (error) {
