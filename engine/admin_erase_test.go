@@ -146,8 +146,8 @@ func TestEraseHolder(t *testing.T) {
 	}
 	h.hold(two, "keepme", "C-3")
 	entry := must(h.JoinWaitlist(h.ctx, engine.WaitRequest{EventID: two, HolderID: zeb, Quantity: 30, Category: "seated", Apart: true}))(t)
-	must(h.Rooms().Invite(h.ctx, engine.InviteRequest{EventID: invited, List: []engine.Invitation{{Code: "FRIEND"}}}))(t)
-	must(h.Join(h.ctx, engine.JoinRequest{EventID: invited, HolderID: zeb, Invitation: "FRIEND"}))(t)
+	must(h.Rooms().Invite(h.ctx, engine.InviteRequest{EventID: invited, List: []engine.Invitation{{Code: "FRIEND-OF-ADA"}}}))(t)
+	must(h.Join(h.ctx, engine.JoinRequest{EventID: invited, HolderID: zeb, Invitation: "FRIEND-OF-ADA"}))(t)
 	must(h.Access().Begin(h.ctx, access.AuditEntry{Action: "POST /v1/bookings?holder_id=Zebulon+Quux", HolderID: zeb, Reason: "for Zebulon"}))(t)
 	before := h.read(moved)
 	ticket := must(h.SignedTickets(h.ctx, moved.BookingID))(t)[0]

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/boxoffice/events"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/localtime"
@@ -38,7 +39,8 @@ type BlockRequest struct {
 	// means never. What a channel's buyers have at that time stays theirs, and goes on general sale if it comes back.
 	Until string
 	// Override takes the seats and places even if WaitingRoom.Guarantee keeps them for admitted buyers.
-	Override bool
+	Override       bool
+	AllowGuessable bool // accepts a ChannelKey that follows from another channel's by counting
 }
 
 // BlockResult says how many seats and places have left general sale, or returned to it.
@@ -65,6 +67,9 @@ func (eng *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, erro
 		// A retry with Areas would take further places, and one with Until might come after that time.
 		Idempotent: len(r.Areas) == 0 && r.Until == "",
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+			if err := r.checkKey(ctx, ref); err != nil {
+				return nil, err
+			}
 			return blockCommand(&r, ref, key)
 		},
 		Rejected: func(ref *catalog.Event, res *shard.Result) error { return blockRejected(&r, ref, res) },
@@ -92,6 +97,17 @@ func (r *BlockRequest) checkChannel() error {
 		return cmp.Or(input.CheckID("channel", r.Channel), settings.CheckChannelKey("channel_key", r.ChannelKey))
 	}
 	return input.CheckOptionalID("channel", r.Channel)
+}
+
+func (r *BlockRequest) checkKey(ctx context.Context, ref *catalog.Event) error {
+	if r.ChannelKey == "" || r.AllowGuessable {
+		return nil
+	}
+	err := events.CheckSecrets(ctx, ref, nil, map[string]Channel{r.Channel: {Key: r.ChannelKey}})
+	if bad, ok := errors.AsType[*InvalidError](err); ok {
+		bad.Field = "channel_key"
+	}
+	return err
 }
 
 // checkUnblock requires Areas for Channel and Until, which only select the standing places that go back on sale.

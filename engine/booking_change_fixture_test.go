@@ -22,6 +22,7 @@ func newTicketHall(t *testing.T, change ...func(*engine.EventSpec)) *ticketHall 
 	t.Parallel()
 	e := enginetest.Open(t)
 	children := func(s *engine.EventSpec) {
+		s.AllowGuessable = true
 		s.TicketTypes = map[string]map[string]engine.Money{"child": {"seated": euros(2000), "standing": euros(500)}}
 	}
 	return &ticketHall{t, e, enginetest.Hall(t, e, append([]func(*engine.EventSpec){children}, change...)...)}

@@ -31,6 +31,7 @@ func newCounter(t *testing.T, change ...func(*engine.EventSpec)) *counter {
 	c := &counter{T: t, clock: enginetest.NewClock(time.Date(2030, 5, 1, 18, 0, 0, 0, time.UTC))}
 	c.e = enginetest.Open(t, enginetest.WithClock(c.clock))
 	children := func(s *engine.EventSpec) {
+		s.AllowGuessable = true
 		s.TicketTypes = map[string]map[string]engine.Money{"child": {"seated": euros(4000)}}
 	}
 	c.event = enginetest.Hall(t, c.e, append(change, children)...)

@@ -123,13 +123,14 @@ type EventChange struct {
 	// Vouchers lists codes of vouchers that were added with AddVouchers. Change normally does not see those vouchers. The ones listed
 	// here appear in EventSpec.Vouchers, so that Change can modify or delete them.
 	Vouchers []string
-	// Override gives seats to channels even if WaitingRoom.Guarantee keeps them for admitted buyers.
+	// Override gives seats to channels even if WaitingRoom.Guarantee keeps them for admitted buyers, and postpones the event even if
+	// blocks end before its old start. It lets a copy do without the blocks of places that its chart lacks.
 	Override bool
 }
 
 // ChangeEvent changes an event's settings. Holds and bookings keep the prices they were created with. A new EventDate
 // or ShowTime postpones the event: its id stays, and an end of sale other than OffsaleAt moves with it. So does a new Timezone, which keeps
-// the date and show time. Other times stay, such as the ends of blocks, and Event.Warnings names them. The change is atomic. Errors:
+// the date and show time. Other times stay, such as the ends of blocks, and Event.Warnings names them: see Override. The change is atomic. Errors:
 // ErrUnknownEvent, *InvalidError, ErrSettingsChanged, ErrTooManyChanges, ErrEventCancelled, *quota.Error, ErrEventExists if another
 // event has the new date and time, *InvalidError if the event would reorder or fall inside a span that is held or booked,
 // *invalid.UnknownSeatError and *SeatsUnavailableError for the seats of channels, idempotency

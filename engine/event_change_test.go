@@ -200,18 +200,18 @@ func TestEndedChannelKeepsItsPrices(t *testing.T) {
 func TestChannelsChangeTogether(t *testing.T) {
 	t.Parallel()
 	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{Channels: map[string]engine.Channel{
-		"a": {Key: "key of a", SeatIDs: []string{"A-1"}}, "b": {Key: "key of b", SeatIDs: []string{"A-2"}},
+		"a": {Key: "key for a only", SeatIDs: []string{"A-1"}}, "b": {Key: "key for b only", SeatIDs: []string{"A-2"}},
 	}})
 	id := ids[0]
 	mustChange(t, e, id, func(s *engine.EventSpec) {
-		s.Channels["a"] = engine.Channel{Key: "key of b", SeatIDs: []string{"A-2"}}
-		s.Channels["b"] = engine.Channel{Key: "key of a", SeatIDs: []string{"A-1"}}
+		s.Channels["a"] = engine.Channel{Key: "key for b only", SeatIDs: []string{"A-2"}}
+		s.Channels["b"] = engine.Channel{Key: "key for a only", SeatIDs: []string{"A-1"}}
 	})
 	wantBlocks(t, e, id, "[{[A-1] []  b <nil>} {[A-2] []  a <nil>}]")
 	hold(t, e, id, "A-5")
 	_, err := change(t, e, id, func(s *engine.EventSpec) {
 		s.Name = "x"
-		s.Channels = map[string]engine.Channel{"c": {Key: "key of c", SeatIDs: []string{"A-4", "A-5"}}}
+		s.Channels = map[string]engine.Channel{"c": {Key: "key for c only", SeatIDs: []string{"A-4", "A-5"}}}
 	})
 	var taken *engine.SeatsUnavailableError
 	if !errors.As(err, &taken) || len(taken.Conflicts) != 1 || taken.Conflicts[0].SeatID != "A-5" {

@@ -19,6 +19,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -38,8 +39,11 @@ type EventCopy struct {
 
 // CopyEvent creates an event with the settings, blocks, channels and vouchers of another one, on the current version of its chart.
 // The ends of blocks move with the start, and so does OffsaleAt unless Change alters it. Other times stay, but a new OnsaleAt drops
-// the presales. Channels get unknown keys unless Change gives them one, since only hashes are stored. A voucher for a single use
-// is copied only if that use counts for both events together, or if Vouchers names it.
+// the presales. Channels get unknown keys unless Change gives them one, since only hashes are stored. A voucher with a limit on its
+// uses or tickets is copied only if that limit counts for both events together, or if Vouchers names it.
+//
+// If the chart lacks places that are blocked or in a channel, a copy at the same venue is rejected with the subcode
+// invalid.DropsSettings, unless it has Override or WithoutBlocks.
 //
 // A copy at another venue has the time zone of that venue's events. The copy of a night without a waiting room joins that of its
 // series, as any new event does.
@@ -68,6 +72,9 @@ func (eng *Engine) CopyEvent(ctx context.Context, r EventCopy) (Event, error) {
 	if err := c.prepare(ctx); err != nil {
 		return Event{}, err
 	}
+	if err := c.check(ctx); err != nil {
+		return Event{}, err
+	}
 	id, err := c.create(ctx)
 	if err != nil {
 		return Event{}, err
@@ -88,7 +95,7 @@ type eventCopier struct {
 	// prepare sets these fields.
 	spec      settings.Spec
 	inSpec    map[string]Voucher // the vouchers that Change was given; copyVouchers copies the others
-	leftOut   int                // single-use vouchers that the copy does not get
+	leftOut   int                // vouchers with limits that the copy does not get
 	sameSeats []string           // the channels that get the seats and places that they have in the source
 
 	warnings   []chart.Problem
@@ -189,7 +196,7 @@ func (c *eventCopier) adaptZone(ctx context.Context) error {
 func (c *eventCopier) adaptChannels(sourceChannels []string) {
 	original := &c.source.Settings
 	spec := &c.spec
-	sameSale := (&settings.Settings{Spec: *spec}).Onsale() == original.Onsale()
+	sameSale := spec.OnsaleAt != nil && (&settings.Settings{Spec: *spec}).Onsale() == original.Onsale()
 	for _, name := range sourceChannels {
 		channel, kept := spec.Channels[name]
 		if !kept {
@@ -207,16 +214,64 @@ func (c *eventCopier) adaptChannels(sourceChannels []string) {
 		// If the sale begins at another time, drop an unchanged presale, whose old start could open the copy at once.
 		if p := channel.Presale; p != nil && *p == original.Presales[name] && !sameSale {
 			channel.Presale = nil
-			c.warn("channels."+name+".presale", "was not copied, because the sale begins at another time")
+			c.warn("channels."+name+".presale", "was not copied, because the sale begins at once or at another time")
 		}
 		spec.Channels[name] = channel
 	}
+}
+
+// check rejects a copy that would give away what the source does not. It lets a retry complete an existing copy.
+func (c *eventCopier) check(ctx context.Context) error {
+	refusal := cmp.Or(events.CheckNewSecrets(&c.spec, c.inSpec), c.checkBlocksFit(ctx))
+	if !replicas.IsRejection(refusal) {
+		return refusal
+	}
+	_, err := instanceOf(c.eng).catalog.Event(ctx, (&settings.Settings{Spec: c.spec}).EventID())
+	if errors.Is(err, ErrUnknownEvent) {
+		return refusal
+	}
+	return err
+}
+
+// checkBlocksFit accepts any chart at another venue, whose places cannot be those of the source under new names.
+func (c *eventCopier) checkBlocksFit(ctx context.Context) error {
+	if c.WithoutBlocks || c.Override || c.spec.ChartID == "" || c.spec.VenueID != c.source.Settings.VenueID {
+		return nil
+	}
+	blocks, err := c.blocksToCopy(ctx)
+	if err != nil || len(blocks) == 0 {
+		return err
+	}
+	e := instanceOf(c.eng)
+	sum, err := e.catalog.ChartForEvent(ctx, c.spec.ChartID, "")
+	if err != nil {
+		return err
+	}
+	index, err := e.charts.Index(sum)
+	if err != nil {
+		return err
+	}
+	newIDs := c.source.Chart.Successors(index)
+	var missing []string
+	for i := range blocks {
+		_, _, lacking := blockedOnChart(&blocks[i], index, newIDs)
+		missing = append(missing, lacking...)
+	}
+	if len(missing) == 0 {
+		return nil
+	}
+	return input.Refused(invalid.DropsSettings, "chart_id", "%s. Move the source to this chart first, or set override to copy without them", lackingPlaces(missing))
+}
+
+func lackingPlaces(ids []string) string {
+	return fmt.Sprintf("the chart lacks %d of the seats and areas that are off general sale in the source: %s", len(ids), strings.Join(firstOf(ids, maxPerNight), ", "))
 }
 
 // create creates the copy unpublished, or finds that of an earlier attempt.
 func (c *eventCopier) create(ctx context.Context) (string, error) {
 	spec := c.spec
 	spec.Unpublished = true
+	spec.AllowGuessable = true // check has seen which vouchers are inherited
 	spec.IdempotencyKey = c.key()
 	ev, err := c.eng.CreateEvent(ctx, EventSpec(spec))
 	c.warnings = append(ev.Warnings, c.warnings...)
@@ -281,25 +336,34 @@ func (c *eventCopier) afterStep(ctx context.Context, where string, err error) er
 	return cmp.Or(err, replicas.Resume(ctx))
 }
 
-func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error {
+// blocksToCopy returns the source's blocks that apply to the copy, with their ends there.
+func (c *eventCopier) blocksToCopy(ctx context.Context) (blocks []BlockGroup, _ error) {
 	list, err := c.eng.Blocks(ctx, c.EventID)
-	newIDs := c.source.Chart.Successors(ref.Chart)
-	var missing []string
 	for _, block := range list.Items {
 		if block.Channel != "" && !slices.Contains(c.sameSeats, block.Channel) {
 			continue
 		}
-
-		request := BlockRequest{EventID: ref.ID, Reason: block.Reason, Channel: block.Channel}
 		if block.Until != nil {
-			end := movedWithStart(*block.Until, &c.source.Settings.Spec, &c.spec)
-			request.Until = end.Format(time.RFC3339Nano)
-			if !end.After(instanceOf(c.eng).cfg.Clock.Wall()) {
+			block.Until = new(movedWithStart(*block.Until, &c.source.Settings.Spec, &c.spec))
+			if !block.Until.After(instanceOf(c.eng).cfg.Clock.Wall()) {
 				continue
 			}
 		}
+		blocks = append(blocks, block)
+	}
+	return blocks, err
+}
 
-		seats, areas, lacking := blockedOnChart(&block, ref, newIDs)
+func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error {
+	blocks, err := c.blocksToCopy(ctx)
+	newIDs := c.source.Chart.Successors(ref.Chart)
+	var missing []string
+	for _, block := range blocks {
+		request := BlockRequest{EventID: ref.ID, Reason: block.Reason, Channel: block.Channel}
+		if block.Until != nil {
+			request.Until = block.Until.Format(time.RFC3339Nano)
+		}
+		seats, areas, lacking := blockedOnChart(&block, ref.Chart, newIDs)
 		missing = append(missing, lacking...)
 		request.Areas = areas
 		if err := c.blockInChunks(ctx, request, seats); err != nil {
@@ -307,16 +371,16 @@ func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error 
 		}
 	}
 	if len(missing) > 0 {
-		c.warn("blocks", "the chart lacks %d of the seats and areas that are off general sale in the source: %s", len(missing), strings.Join(firstOf(missing, maxPerNight), ", "))
+		c.warn("blocks", "%s", lackingPlaces(missing))
 	}
 	return err
 }
 
-// blockedOnChart maps a block to the chart of ref. newIDs has the ids that differ from the source's.
-func blockedOnChart(block *BlockGroup, ref *catalog.Event, newIDs map[string]string) (seats []string, areas []AreaRequest, missing []string) {
+// blockedOnChart maps a block to another chart. newIDs has the ids that differ from the source's.
+func blockedOnChart(block *BlockGroup, index *chart.Index, newIDs map[string]string) (seats []string, areas []AreaRequest, missing []string) {
 	for _, id := range block.SeatIDs {
 		id = cmp.Or(newIDs[id], id)
-		if _, has := ref.Chart.Find(id); has {
+		if _, has := index.Find(id); has {
 			seats = append(seats, id)
 		} else {
 			missing = append(missing, id)
@@ -324,7 +388,7 @@ func blockedOnChart(block *BlockGroup, ref *catalog.Event, newIDs map[string]str
 	}
 	for _, a := range block.Areas {
 		a.AreaID = cmp.Or(newIDs[a.AreaID], a.AreaID)
-		if _, has := ref.Chart.FindArea(a.AreaID); has {
+		if _, has := index.FindArea(a.AreaID); has {
 			areas = append(areas, AreaRequest{AreaID: a.AreaID, Quantity: a.Quantity})
 		} else {
 			missing = append(missing, a.AreaID)
@@ -356,17 +420,16 @@ func (c *eventCopier) scoped(v Voucher) Voucher {
 	return v
 }
 
-// wouldServeTwice reports whether a voucher for a single use could be used in both the source and the copy.
+// wouldServeTwice reports whether the copy would grant a voucher's limited uses or tickets a second time.
 func (c *eventCopier) wouldServeTwice(v Voucher) bool {
 	original := &c.source.Settings
 	sharesCounts := v.Scope == "series" && c.spec.Series == original.Series && c.spec.VenueID == original.VenueID
-	return v.Uses == 1 && !sharesCounts
+	return v.Uses+v.Tickets > 0 && !sharesCounts
 }
 
 // copyVouchers adds the source's vouchers that Change was not given.
 func (c *eventCopier) copyVouchers(ctx context.Context, ref *catalog.Event) error {
 	var list []pricing.CodedVoucher
-	renewed := 0
 	q := VoucherQuery{EventID: c.EventID}
 	for {
 		page, err := c.eng.ListVouchers(ctx, q)
@@ -377,17 +440,11 @@ func (c *eventCopier) copyVouchers(ctx context.Context, ref *catalog.Event) erro
 			_, decided := c.inSpec[v.Code]
 			switch {
 			case decided:
-				v.Voucher = ref.Settings.Vouchers[v.Code]
+				continue
 			case c.wouldServeTwice(v.Voucher):
 				c.leftOut++
-				continue
 			default:
 				list = append(list, pricing.CodedVoucher{Code: v.Code, Voucher: c.scoped(v.Voucher)})
-			}
-			hasLimits := v.Uses+v.Tickets > 0
-			sharesCounts := v.Scope == "series" && ref.SameSeries(c.source)
-			if hasLimits && !sharesCounts {
-				renewed++
 			}
 		}
 		if page.Next == "" {
@@ -396,11 +453,8 @@ func (c *eventCopier) copyVouchers(ctx context.Context, ref *catalog.Event) erro
 		q.After = page.Next
 	}
 	if c.leftOut > 0 {
-		c.warn("vouchers", "those for a single use were not copied (%d): for one use in the whole series, give them the scope series", c.leftOut)
+		c.warn("vouchers", "those with limits were not copied (%d): to share a limit, give them the scope series. To grant it again, name them in vouchers", c.leftOut)
 	}
-	if renewed > 0 {
-		c.warn("vouchers", "the limits of %d count from zero in the copy, even if they are used up in the source", renewed)
-	}
-	_, err := c.eng.AddVouchers(ctx, VoucherAddition{EventID: ref.ID, List: list}) // adding them again changes nothing
+	_, err := c.eng.AddVouchers(ctx, VoucherAddition{EventID: ref.ID, List: list, AllowGuessable: true}) // adding them again changes nothing
 	return c.afterStep(ctx, "vouchers", err)
 }

@@ -47,8 +47,8 @@ type EventSpec struct {
 	OffsaleBeforeSeconds *int `json:"offsale_before_seconds,omitempty"`
 	// HoldSeconds is how long a hold without a TTL lasts, 1…3600; 0 means 480. It is also the longest TTL that a buyer's token gets.
 	HoldSeconds int `json:"hold_seconds,omitempty"`
-	// Prices are by category name of the chart. An event without any prices is free. Any other needs one, which may be 0, for each
-	// category that has a place without a price in SeatPrices.
+	// Prices are by category name of the chart. An event with any price or with GuestCheckout needs one, which may be 0, for
+	// each category that has a place without a price in SeatPrices. Other events are free.
 	Prices map[string]Money `json:"prices,omitempty"`
 	PriceSettings
 	// KeepAfterDecline leaves the seats with the buyer until the hold expires after a payment was declined. Otherwise a decline
@@ -81,6 +81,9 @@ type EventSpec struct {
 	// WithoutWaitingRoom keeps a new event out of the waiting room of its series, which it joins otherwise if WaitingRoom is nil. It is not
 	// stored, so it does not keep out a room that is added later.
 	WithoutWaitingRoom bool `json:"-"`
+	// AllowGuessable accepts vouchers and keys of channels that are easy to guess: see VoucherAddition. It is not stored, so a change
+	// that adds such a code sets it again.
+	AllowGuessable bool `json:"-"`
 	// IdempotencyKey is 1–128 printable ASCII characters, or empty. A retry with the same key returns the event that the first
 	// request created. With another key the error is ErrEventExists.
 	IdempotencyKey string `json:"-"`

@@ -26,7 +26,7 @@ func TestGivingBackIsNoSale(t *testing.T) {
 		"no ticket types":  func(s *engine.EventSpec) { s.TicketTypes = nil },
 		"lower limits":     func(s *engine.EventSpec) { s.Limits = &engine.Limits{PerHolder: 1, MaxPerClaim: 1} },
 		"a higher minimum": func(s *engine.EventSpec) { s.Limits = &engine.Limits{MinPerClaim: 9} },
-		"another key":      func(s *engine.EventSpec) { s.Channels["fans"] = engine.Channel{Key: "fans-2031"} },
+		"another key":      func(s *engine.EventSpec) { s.Channels["fans"] = engine.Channel{Key: "another key"} },
 		"no channels": func(s *engine.EventSpec) {
 			s.Channels = nil
 			s.ChannelPrices = nil

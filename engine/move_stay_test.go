@@ -107,6 +107,7 @@ func (s hotelStay) scan(pass boxoffice.Pass, night int) error {
 }
 
 func withStayVouchers(_ int, s *engine.EventSpec) {
+	s.AllowGuessable = true
 	s.Vouchers = map[string]engine.Voucher{"GIFT": {Amount: new(euros(150_00))}, "HALF": {Percent: 50_00}}
 }
 

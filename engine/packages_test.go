@@ -36,7 +36,7 @@ func openPackageRun(t *testing.T, cfg engine.Config, nights int, change func(*en
 	specs := make([]engine.EventSpec, nights)
 	for i := range specs {
 		specs[i] = engine.EventSpec{
-			Series: "league", EventDate: firstNight.AddDate(0, 0, 1+60*i).Format(time.DateOnly), ShowTime: "12:00",
+			Series: "league", AllowGuessable: true, EventDate: firstNight.AddDate(0, 0, 1+60*i).Format(time.DateOnly), ShowTime: "12:00",
 			Prices: categoryPrices{"stalls": euros(200_00), "circle": euros(230_00)},
 		}
 		specs[i].TicketTypes = map[string]categoryPrices{"child": {"stalls": euros(50_00)}}
@@ -131,6 +131,7 @@ func TestConcurrentSearchesForAPackageAllWin(t *testing.T) {
 }
 
 func withPackageFees(s *engine.EventSpec) {
+	s.AllowGuessable = true
 	s.Fees = map[string]engine.Fee{
 		"order": {Per: engine.PerBooking, Amount: new(euros(2_00)), Only: "online"}, "card": {Per: engine.PerBooking, Percent: 1_00},
 		"levy": {Per: engine.PerTicket, Amount: new(euros(10))},

@@ -29,7 +29,7 @@ func TestPreviewsWaitForTheLeader(t *testing.T) {
 	awaitMoney(t, other, b.BookingID, engine.PaymentCaptured)
 
 	extension := engine.MoveRequest{BookingID: b.BookingID, Through: nights[2]}
-	voucher := engine.VoucherAddition{EventID: nights[0], List: []pricing.CodedVoucher{{Code: "NEW", Percent: 5}}}
+	voucher := engine.VoucherAddition{EventID: nights[0], List: []pricing.CodedVoucher{{Code: "NEWS", Percent: 5}}}
 	previews := map[string]func(context.Context) error{
 		"an extension": func(ctx context.Context) error { return errOf(lagging.PreviewMove(ctx, extension)) },
 		"a move": func(ctx context.Context) error {

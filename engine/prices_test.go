@@ -41,6 +41,7 @@ func family(t *testing.T, e *engine.Engine, change func(*engine.EventSpec)) engi
 	putChart(t, e, "house", houseChart())
 	spec := engine.EventSpec{VenueID: "house", EventDate: "2030-07-01", ChartID: "house", Prices: map[string]engine.Money{"stalls": euros(4000), "circle": euros(2500)}}
 	spec.TicketTypes = map[string]map[string]engine.Money{"child": {"stalls": euros(2000)}}
+	spec.AllowGuessable = true
 	if change != nil {
 		change(&spec)
 	}

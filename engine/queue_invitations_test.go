@@ -12,7 +12,7 @@ func invitedOnly(w *engine.WaitingRoom) { w.InvitedOnly = true }
 
 func invite(t testing.TB, e *engine.Engine, event string, list ...engine.Invitation) engine.Invited {
 	t.Helper()
-	return must(e.Rooms().Invite(t.Context(), engine.InviteRequest{EventID: event, List: list}))(t)
+	return must(e.Rooms().Invite(t.Context(), engine.InviteRequest{EventID: event, List: list, AllowGuessable: true}))(t)
 }
 
 func joinInvited(t testing.TB, e *engine.Engine, event, holder, code string) engine.Place {

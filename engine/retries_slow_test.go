@@ -27,7 +27,7 @@ func TestLaggingNodeRejectsNothingThatIsAcknowledged(t *testing.T) {
 	resume := stallFollower(t, lagging, 1)
 	defer resume()
 	must(other.ChangeChart(ctx, engine.ChartChange{EventID: id, ChartID: "large"}))(t)
-	must(other.AddVouchers(ctx, engine.VoucherAddition{EventID: id, List: []pricing.CodedVoucher{{Code: "NEW", Percent: 5}}}))(t)
+	must(other.AddVouchers(ctx, engine.VoucherAddition{EventID: id, List: []pricing.CodedVoucher{{Code: "NEWS", Percent: 5}}}))(t)
 	must(other.MoveBooking(ctx, engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-2": "D-2"}}))(t)
 	newRow := engine.HoldRequest{EventID: id, HolderID: "bo", SeatIDs: []string{"D-1"}}
 	newHold := hold(t, other, id, "D-5")
@@ -40,7 +40,7 @@ func TestLaggingNodeRejectsNothingThatIsAcknowledged(t *testing.T) {
 	calls := map[string]func() error{
 		"a claim": func() error { return errOf(lagging.Hold(ctx, keyed(newRow))) },
 		"a batch": func() error {
-			return lagging.HoldMany(ctx, []engine.HoldRequest{{EventID: id, HolderID: "bo", SeatIDs: []string{"E-1"}, Voucher: "NEW"}})[0].Err
+			return lagging.HoldMany(ctx, []engine.HoldRequest{{EventID: id, HolderID: "bo", SeatIDs: []string{"E-1"}, Voucher: "NEWS"}})[0].Err
 		},
 		"a block": func() error {
 			return errOf(lagging.Block(ctx, engine.BlockRequest{EventID: id, SeatIDs: []string{"E-2"}}))
@@ -49,7 +49,7 @@ func TestLaggingNodeRejectsNothingThatIsAcknowledged(t *testing.T) {
 		"a change of a hold":    func() error { return errOf(lagging.ChangeHold(ctx, toSeats(newHold, "D-5", "D-6"))) },
 		"a change to a new row": func() error { return errOf(lagging.ChangeHold(ctx, toSeats(oldHold, "D-8"))) },
 		"a quote": func() error {
-			return errOf(lagging.Quote(ctx, engine.QuoteRequest{EventID: id, SeatIDs: []string{"E-6"}, Voucher: "NEW"}))
+			return errOf(lagging.Quote(ctx, engine.QuoteRequest{EventID: id, SeatIDs: []string{"E-6"}, Voucher: "NEWS"}))
 		},
 		"a name": func() error {
 			return errOf(lagging.ChangeBooking(ctx, engine.BookingChange{BookingID: b.BookingID, Names: map[string]string{"D-2": "Bo"}}))

@@ -47,6 +47,9 @@ type InviteRequest struct {
 	List    []Invitation // an unguessable Code is generated for each one that has none
 	// IdempotencyKey gives a retry the same generated codes.
 	IdempotencyKey string
+	// AllowGuessable accepts codes that are otherwise rejected with the subcode invalid.Guessable: those under 8 letters and digits,
+	// and those that follow from another code by counting.
+	AllowGuessable bool
 }
 
 // Invited is the result of Invite.
@@ -69,6 +72,12 @@ func (rooms *Rooms) Invite(ctx context.Context, r InviteRequest) (Invited, error
 	list, made, err := newInvitations(ctx, room, &r)
 	if err != nil {
 		return Invited{}, err
+	}
+	if !r.AllowGuessable {
+		isGenerated := func(i int) bool { return r.List[i].Code == "" }
+		if err := room.CheckGuessable(ctx, list, isGenerated); err != nil {
+			return Invited{}, err
+		}
 	}
 	added, err := room.Invite(ctx, list)
 	return Invited{Added: added, Changed: len(list) - added, Made: made}, err

@@ -48,10 +48,11 @@ func stepOfSeries(ctx context.Context, eng *Engine, ref *catalog.Event, r *Serie
 	return func(night *catalog.Event, result *NightResult) (err error) {
 		result.Changed = len(list)
 		result.Warnings = warnings
+		addition := VoucherAddition{EventID: night.ID, List: list, IdempotencyKey: key, AllowGuessable: r.AddVouchers.AllowGuessable}
 		if r.DryRun {
-			result.Changed, err = vouchers.PreviewAdd(ctx, night, list)
+			result.Changed, err = vouchers.PreviewAdd(ctx, night, addition.list())
 		} else {
-			_, err = eng.AddVouchers(ctx, VoucherAddition{EventID: night.ID, List: list, IdempotencyKey: key})
+			_, err = eng.AddVouchers(ctx, addition)
 		}
 		return err
 	}, err
@@ -141,6 +142,9 @@ func blockStep(ctx context.Context, eng *Engine, ref *catalog.Event, r *SeriesCh
 }
 
 func previewBlock(ctx context.Context, night *catalog.Event, r *BlockRequest, result *NightResult) error {
+	if err := r.checkKey(ctx, night); err != nil {
+		return err
+	}
 	cmd, err := restriction(r, night)
 	if err != nil {
 		return err

@@ -51,7 +51,7 @@ func openInnWith(t *testing.T, cfg engine.Config, nights int, change func(night 
 	putChart(t, n.Engine, "inn", innChart())
 	for night := range nights {
 		s := engine.EventSpec{
-			VenueID: "inn", ChartID: "inn", Series: "inn", EventDate: firstNight.AddDate(0, 0, 1+night).Format(time.DateOnly),
+			VenueID: "inn", ChartID: "inn", Series: "inn", AllowGuessable: true, EventDate: firstNight.AddDate(0, 0, 1+night).Format(time.DateOnly),
 			Prices: categoryPrices{"double": euros(100_00), "suite": euros(200_00), "bed": euros(30_00)},
 		}
 		s.Fees = map[string]engine.Fee{"cleaning": {Per: engine.PerBooking, Amount: new(euros(5_00))}}

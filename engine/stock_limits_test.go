@@ -146,5 +146,5 @@ func TestBadProductLimits(t *testing.T) {
 	for _, n := range []int{-1, 0, 1001} {
 		wantInvalid(t, "out of range", errOf(set("air", n)), "limits.per_product.air")
 	}
-	wantWarningAbout(t, must(set("Air", 1))(t).Warnings, "limits.per_product.Air")
+	wantWarningAbout(t, must(set("hoodie", 1))(t).Warnings, "limits.per_product.hoodie")
 }

@@ -6,7 +6,9 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	office "github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/shard/boxoffice"
 )
@@ -140,4 +142,43 @@ func TestStoredEventSellsNothingWithoutAPrice(t *testing.T) {
 	// The prices can be set one at a time.
 	mustChange(t, n.Engine, id, func(s *engine.EventSpec) { s.Prices["bed"] = euros(30_00) })
 	book(t, n.Engine, must(n.Hold(ctx, engine.HoldRequest{EventID: id, HolderID: "bob", Areas: []engine.AreaRequest{{AreaID: "dorm", Quantity: 1}}}))(t))
+}
+
+func TestGuestCheckoutNeedsPrices(t *testing.T) {
+	t.Parallel()
+	n := openInn(t, 3, func(night int, s *engine.EventSpec) {
+		s.GuestCheckout = night == 0
+		if night > 0 {
+			s.Prices = nil
+		}
+	})
+	ctx := t.Context()
+	priced, free := n.ids[0], n.ids[1]
+	toGuests := func(s *engine.EventSpec) { s.GuestCheckout = true }
+	spec := engine.EventSpec{VenueID: "inn", ChartID: "inn", EventDate: "2099-05-01", GuestCheckout: true}
+	wantInvalid(t, "a new event", errOf(n.CreateEvent(ctx, spec)), "prices.double")
+	wantInvalid(t, "guests later", errOf(change(t, n.Engine, free, toGuests)), "prices.double")
+	wantInvalid(t, "all prices removed", errOf(change(t, n.Engine, priced, func(s *engine.EventSpec) { s.Prices = nil })), "prices.double")
+	wantInvalid(t, "a copy", errOf(copyEvent(t, n.Engine, free, func(s *engine.EventSpec) { toGuests(s); s.EventDate = "2099-05-02" })), "prices.double")
+	forAll := engine.EventChange{EventID: free, Change: func(s *engine.EventSpec) error { toGuests(s); return nil }}
+	n.same("the rejected nights of a series", must(n.ChangeSeries(ctx, engine.SeriesChange{Settings: &forAll}))(t).Rejected, 2)
+	spec.Prices = categoryPrices{"double": euros(0), "suite": euros(0), "bed": euros(0)}
+	must(n.CreateEvent(ctx, spec))(t)
+
+	must(n.CreateEvent(ctx, engine.EventSpec{StockID: "shop", GuestCheckout: true}))(t)
+	delivery := engine.Adjustment{IdempotencyKey: "first", Counts: engine.Counts{"mug": 5}}
+	wantInvalid(t, "a stock's first item", errOf(n.Stock("shop").Apply(ctx, delivery)), "prices.mug")
+	delivery = engine.Adjustment{IdempotencyKey: "second", Counts: delivery.Counts, Prices: categoryPrices{"mug": euros(9_00)}}
+	must(n.Stock("shop").Apply(ctx, delivery))(t)
+
+	// An earlier release has stored such an event.
+	sold := book(t, n.Engine, hold(t, n.Engine, free, "102"))
+	storeAsBefore(t, n.Engine, free, func(s *settings.Settings, _ *int64) { s.GuestCheckout = true })
+	wantInvalid(t, "a stored event", errOf(n.Hold(ctx, engine.HoldRequest{EventID: free, SeatIDs: []string{"101"}, HolderID: "bob"})), "prices.double")
+	check := must(office.Of(n.Engine).CheckSale(ctx, guest.SaleQuery{EventID: free}))(t)
+	n.same("the check of its sale", []any{check.CanBuy, check.Warning}, []any{false, guest.NoPrices})
+	must(n.CancelBooking(ctx, engine.CancelRequest{BookingID: sold.BookingID}))(t)
+	mustChange(t, n.Engine, free, func(s *engine.EventSpec) { s.Name = "Open day" })
+	mustChange(t, n.Engine, free, func(s *engine.EventSpec) { s.Prices = spec.Prices })
+	book(t, n.Engine, hold(t, n.Engine, free, "101"))
 }

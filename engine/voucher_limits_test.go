@@ -22,12 +22,13 @@ func limitedVouchers(t *testing.T, v engine.Voucher, test func(t *testing.T, e *
 		c := smallChart(1)
 		putChart(t, e, "hall", c)
 		spec := engine.EventSpec{VenueID: "hall", EventDate: "2099-01-01", Timezone: "Europe/Berlin", ChartID: "hall", Prices: map[string]engine.Money{c.Categories[0].Name: euros(4000)}}
+		spec.AllowGuessable = true
 		if !listed {
 			spec.Vouchers = map[string]engine.Voucher{"code": v}
 		}
 		event := must(e.CreateEvent(t.Context(), spec))(t).EventID
 		if listed {
-			must(e.AddVouchers(t.Context(), engine.VoucherAddition{EventID: event, List: []pricing.CodedVoucher{{Code: "code", Voucher: v}}}))(t)
+			must(e.AddVouchers(t.Context(), engine.VoucherAddition{EventID: event, List: []pricing.CodedVoucher{{Code: "code", Voucher: v}}, AllowGuessable: true}))(t)
 		}
 		t.Run(map[bool]string{false: "settings", true: "list"}[listed], func(t *testing.T) { test(t, e, clock, event) })
 	}

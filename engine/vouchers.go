@@ -66,6 +66,13 @@ type VoucherAddition struct {
 	EventID        string
 	List           []pricing.CodedVoucher // an unguessable Code is generated for each one that has none
 	IdempotencyKey string                 // as in EventSpec; a retry gets the same generated codes
+	// AllowGuessable accepts codes that are otherwise rejected with the subcode invalid.Guessable: those under 4 characters, those under
+	// 8 for a single use or for 50 % or more, and those with such a value or a limit that follow from another code by counting.
+	AllowGuessable bool
+}
+
+func (r *VoucherAddition) list() vouchers.List {
+	return vouchers.List{Items: r.List, AllowGuessable: r.AllowGuessable}
 }
 
 // AddedVouchers is the result of AddVouchers.
@@ -73,7 +80,7 @@ type AddedVouchers struct {
 	Added    int                    `json:"added"`    // how many are new
 	Changed  int                    `json:"changed"`  // already existed: they keep their uses, and take the new values
 	Made     []pricing.CodedVoucher `json:"made"`     // those that got a generated code, in the order of the request; never nil
-	Warnings []chart.Problem        `json:"warnings"` // about codes that are easy to guess; never nil
+	Warnings []chart.Problem        `json:"warnings"` // about amounts that are rounded; never nil
 }
 
 // AddVouchers adds vouchers to an event, at any time. They work like those in the event's settings, but do not count toward the
@@ -86,7 +93,7 @@ func (eng *Engine) AddVouchers(ctx context.Context, r VoucherAddition) (AddedVou
 	if err != nil {
 		return AddedVouchers{}, err
 	}
-	added, made, err := vouchers.Add(ctx, ref, r.List, idempotencyKey(ctx, "add vouchers", r.IdempotencyKey), e.events.ReserveVouchers)
+	added, made, err := vouchers.Add(ctx, ref, r.list(), idempotencyKey(ctx, "add vouchers", r.IdempotencyKey), e.events.ReserveVouchers)
 	if err != nil {
 		return AddedVouchers{}, err
 	}
@@ -105,7 +112,7 @@ func (eng *Engine) PreviewVouchers(ctx context.Context, r VoucherAddition) ([]ch
 		ctx, ref, err = txn.ForPreview(ctx, ref)
 	}
 	if err == nil {
-		_, err = vouchers.PreviewAdd(ctx, ref, r.List)
+		_, err = vouchers.PreviewAdd(ctx, ref, r.list())
 	}
 	if err != nil {
 		return nil, err

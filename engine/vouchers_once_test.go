@@ -43,7 +43,7 @@ func TestVoucherForSeveralNightsIsUsedOnceInAll(t *testing.T) {
 	}
 }
 
-func TestCopyDoesNotRenewAVoucherForOneUse(t *testing.T) {
+func TestCopyDoesNotRenewAVoucherWithLimits(t *testing.T) {
 	t.Parallel()
 	e := enginetest.Open(t)
 	once := engine.Voucher{Percent: 100_00, Uses: 1}
@@ -57,10 +57,10 @@ func TestCopyDoesNotRenewAVoucherForOneUse(t *testing.T) {
 	}}
 	copied := must(e.CopyEvent(t.Context(), engine.EventCopy{EventChange: change}))(t).EventID
 
-	for _, code := range []string{"SETTINGS-GIFT", "LISTED-GIFT"} {
+	for _, code := range []string{"SETTINGS-GIFT", "LISTED-GIFT", "FRIENDS"} {
 		wantIs(t, code, redeem(t, e, copied, "B-1", code), engine.ErrUnknownVoucher)
 	}
-	for seat, code := range map[string]string{"A-1": "NAMED-GIFT", "A-2": "SERIES-GIFT", "A-3": "FRIENDS"} {
+	for seat, code := range map[string]string{"A-1": "NAMED-GIFT", "A-2": "SERIES-GIFT"} {
 		wantIs(t, code, redeem(t, e, copied, seat, code), nil)
 	}
 }

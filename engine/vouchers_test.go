@@ -48,6 +48,7 @@ func TestHoldsKeepTheirDiscounts(t *testing.T) {
 			if s.Vouchers == nil {
 				s.Vouchers = map[string]engine.Voucher{}
 			}
+			s.AllowGuessable = true
 			s.Vouchers[code] = (engine.Voucher{Percent: percent})
 			if percent == 0 {
 				delete(s.Vouchers, code)
@@ -135,7 +136,7 @@ func TestVouchersCountForTheQuota(t *testing.T) {
 	before := usedBy(t, e, "hall", quota.SettingsBytes)
 	setQuota(t, e, "hall", quota.SettingsBytes, before+2*64)
 	add := func(codes ...string) error {
-		r := engine.VoucherAddition{EventID: event}
+		r := engine.VoucherAddition{EventID: event, AllowGuessable: true}
 		for _, code := range codes {
 			r.List = append(r.List, pricing.CodedVoucher{Code: code, Percent: 10_00})
 		}

@@ -82,14 +82,14 @@ func TestVouchersEndAndCoverSomeTickets(t *testing.T) {
 	h := familyServer(t)
 	tomorrow := h.clock.Now().AddDate(0, 0, 1).Format(time.DateOnly)
 	limits := `"percent":5,"valid_until":"` + tomorrow + `","tickets":9,"tickets_per_use":1`
-	h.post(hallPath+"/vouchers", `{"items":[{"code":"SINGLE-1",`+limits+`}]}`).is(200)
+	h.post(hallPath+"/vouchers", `{"items":[{"code":"SINGLE-K7Q4",`+limits+`}]}`).is(200)
 	h.post(hallPath+"/vouchers", `{"count":1,`+limits+`}`).is(200).count("made", 1)
-	h.post(hallPath+"/vouchers?percent=5&valid_until="+tomorrow+"&tickets=9&tickets_per_use=1", "code\nSINGLE-2\n", "Content-Type: text/csv").is(200)
+	h.post(hallPath+"/vouchers?percent=5&valid_until="+tomorrow+"&tickets=9&tickets_per_use=1", "code\nSINGLE-XM2P\n", "Content-Type: text/csv").is(200)
 	h.get(hallPath+"/vouchers").is(200).occurs(`"tickets_per_use":1`, 3)
-	h.claim(testEventID, "ann", `"seat_ids":["s0","s2"],"voucher":"SINGLE-1"`).has(`"code":"voucher_too_small"`)
-	h.post(hallPath+"/vouchers/withdraw", "code,remark\nSINGLE-2,lost\n", "Content-Type: text/csv").is(200).present("warnings")
+	h.claim(testEventID, "ann", `"seat_ids":["s0","s2"],"voucher":"SINGLE-K7Q4"`).has(`"code":"voucher_too_small"`)
+	h.post(hallPath+"/vouchers/withdraw", "code,remark\nSINGLE-XM2P,lost\n", "Content-Type: text/csv").is(200).present("warnings")
 	h.clock.Advance(72 * time.Hour)
-	h.claim(testEventID, "ann", `"seat_ids":["s0"],"voucher":"SINGLE-1"`).has(`"code":"voucher_expired"`)
+	h.claim(testEventID, "ann", `"seat_ids":["s0"],"voucher":"SINGLE-K7Q4"`).has(`"code":"voucher_expired"`)
 }
 
 func TestWaitingPartiesHaveTypesAndVouchers(t *testing.T) {

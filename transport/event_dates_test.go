@@ -5,7 +5,7 @@ import "testing"
 func TestNewStartNamesTheEndsThatStay(t *testing.T) {
 	for _, c := range []struct{ patch, distance, suggested string }{
 		{`{"event_date":"2099-05-03"}`, "7 days after", "2099-05-03 17:30 CEST"},
-		{`{"event_date":"2099-12-10"}`, "214 days before", "2099-12-10 17:30 CET"},
+		{`{"event_date":"2099-12-10","override":true}`, "214 days before", "2099-12-10 17:30 CET"},
 		{`{"show_time":"15:00"}`, "3 hours after", "2099-05-10 13:00 CEST"},
 		{`{"timezone":"America/New_York"}`, "8 hours before", "2099-05-10 17:30 EDT"},
 	} {

@@ -93,7 +93,7 @@ func TestVoucherDryRunRejectsWhatTheImportRejects(t *testing.T) {
 		rejection := h.post(path, file, asFile).invalid("body").str("detail")
 		h.post(path+"?dry_run=true", file, asFile).invalid("body").field("detail", rejection)
 	}
-	h.post(path+"?dry_run=true", "code,percent\nABC,10%\n", asFile).is(200).has("easy to guess")
+	h.post(path+"?dry_run=true", "code,percent\nABC,10%\n", asFile).invalid("body").field("subcode", "guessable")
 	h.post(path+"?unchecked=true", "code,percent\nABC,10%\n", asFile).invalid("unchecked")
 	h.get(path).count("items", 0)
 }

@@ -71,7 +71,7 @@ func (w *rightsWorld) fill(venue string, size int, event, queued, invited, full 
 	must(boxoffice.Of(w.e).Drafts().Save(ctx, draft.Save{ChartID: venue, Design: []byte(`{"text":"` + strings.Repeat("<", size*200<<10) + `"}`)}))
 
 	vouchers := engine.VoucherAddition{EventID: event}
-	invitations := engine.InviteRequest{EventID: invited}
+	invitations := engine.InviteRequest{EventID: invited, AllowGuessable: true}
 	for i := range growthSales / 2 * size {
 		holder := fmt.Sprint("guest", i)
 		date := time.Date(2050, 1, 1+i, 0, 0, 0, 0, time.UTC).Format(time.DateOnly)

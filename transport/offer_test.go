@@ -182,13 +182,13 @@ func TestVoucherLists(t *testing.T) {
 	path := event + "/vouchers"
 	csv := "Content-Type: text/csv"
 
-	h.post(path, `{"items":[{"code":" gift-7kq4","amount":{"amount":500,"currency":"EUR"},"uses":1},{"code":"X","percent":5}]}`).is(200).
-		field("added", 2).field("warnings.0.where", "vouchers.X")
+	h.post(path+"?allow_guessable=true", `{"items":[{"code":" gift-7kq4","amount":{"amount":500,"currency":"EUR"},"uses":1},{"code":"X","percent":5}]}`).is(200).
+		field("added", 2)
 	made := h.post(path, `{"count":2,"percent":50,"uses":1}`, "Idempotency-Key: k").is(200).count("made", 2).count("warnings", 0)
 	h.post(path, `{"count":2,"percent":50,"uses":1}`, "Idempotency-Key: k").sameAs(made)
 	h.post(path, `{"count":1,"amount":{"amount":100,"currency":"EUR"}}`).is(200).field("made.0.amount.amount", 100)
-	h.post(path+"?percent=20&uses=1&currency=EUR", "Code;Amount\nCARD-0001;\nCARD-0002;12,50\nsummer;\n", csv).is(200).
-		field("added", 2).field("changed", 1).field("warnings.1.where", "vouchers.CARD-0002")
+	h.post(path+"?percent=20&uses=1&currency=EUR&allow_guessable=true", "Code;Amount\nCARD-0001;\nCARD-0002;12,50\nsummer;\n", csv).is(200).
+		field("added", 2).field("changed", 1)
 
 	h.post(path+"?amount=12.50&currency=EUR&uses=1", "Code\nCARD-0002\n", csv).is(200).field("added", 0)
 
@@ -233,5 +233,5 @@ func TestOversizedSettingsNameTheLargest(t *testing.T) {
 	for i := range 1000 {
 		list = append(list, fmt.Sprintf(`"A-LONG-GIFT-CARD-%06d":{"amount":{"amount":1000,"currency":"EUR"},"uses":1}`, i))
 	}
-	h.patch(testEvent, `{"vouchers":{`+strings.Join(list, ",")+`}}`).invalid("vouchers")
+	h.patch(testEvent, `{"allow_guessable":true,"vouchers":{`+strings.Join(list, ",")+`}}`).invalid("vouchers")
 }

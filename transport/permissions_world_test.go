@@ -119,7 +119,8 @@ func newRightsWorldOf(t *testing.T, seats int, options ...option) *rightsWorld {
 	h.putChart("small", hallChart(2))
 	room := engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60}
 	price := engine.Money{Amount: 5000, Currency: "EUR"}
-	w.event = w.create(engine.EventSpec{VenueID: "hall", Series: "run", GuestCheckout: true, PriceSettings: engine.PriceSettings{
+	free := map[string]engine.Money{"gold": {Currency: "EUR"}, "grey": {Currency: "EUR"}}
+	w.event = w.create(engine.EventSpec{VenueID: "hall", Series: "run", GuestCheckout: true, Prices: free, PriceSettings: engine.PriceSettings{
 		TicketTypes: map[string]map[string]engine.Money{"crew": {}}, ReservedTypes: map[string]engine.ReservedType{"crew": {}},
 	}})
 	w.priced = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "19:00", ChartID: "small", Prices: map[string]engine.Money{"gold": price, "grey": {Currency: "EUR"}}})
@@ -569,13 +570,13 @@ func (w *rightsWorld) healthReport() asked {
 
 func (w *rightsWorld) invite() asked {
 	w.made++
-	return asked{path: "/v1/events/" + w.invited + "/room/invitations", body: fmt.Sprintf(`[{"code":"season %d"}]`, w.made)}
+	return asked{path: "/v1/events/" + w.invited + "/room/invitations?allow_guessable=true", body: fmt.Sprintf(`[{"code":"season %d"}]`, w.made)}
 }
 
 func (w *rightsWorld) invitation() asked {
 	w.made++
 	code := fmt.Sprint("code", w.made)
-	must(w.e.Rooms().Invite(w.Context(), engine.InviteRequest{EventID: w.invited, List: []engine.Invitation{{Code: code, Seats: 1}}}))
+	must(w.e.Rooms().Invite(w.Context(), engine.InviteRequest{EventID: w.invited, List: []engine.Invitation{{Code: code, Seats: 1}}, AllowGuessable: true}))
 	return asked{path: "/v1/events/" + w.invited + "/room/invitations/" + code}
 }
 

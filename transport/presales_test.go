@@ -73,7 +73,7 @@ func TestAPresaleHasItsOwnLine(t *testing.T) {
 func TestAWaitingRoomHasFewLines(t *testing.T) {
 	h := newServer(t, withRoom)
 	join := func(i int) reply {
-		h.patch(testEvent, fmt.Sprintf(`{"channels":{"c%d":{"key":"key-of-c%[1]d","seat_ids":["s%[1]d"]}}}`, i)).is(200)
+		h.patch(testEvent, fmt.Sprintf(`{"channels":{"c%d":{"key":"key-of-c%[1]d","seat_ids":["s%[1]d"]}},"allow_guessable":true}`, i)).is(200)
 		return h.post(testEvent+"/queue", fmt.Sprintf(`{"holder_id":"ann","channel":"c%d"}`, i))
 	}
 	for i := range 15 {

@@ -12,7 +12,7 @@ const everyPrice = `,"prices":{"gold":{"amount":4000,"currency":"EUR"},"grey":{"
 	"channel_prices":{"fans":{"prices":{"gold":{"amount":3000,"currency":"EUR"}},"ticket_types":{"child":{"gold":{"amount":1500,"currency":"EUR"}}}}},
 	"seat_prices":{"s0":{"amount":9000,"currency":"EUR","ticket_types":{"child":{"amount":8000,"currency":"EUR"}}}},
 	"fees":{"service":{"per":"ticket","amount":{"amount":100,"currency":"EUR"}},"card":{"per":"booking","percent":2.5}},
-	"vouchers":{"SUMMER":{"percent":10,"uses":1},"GIFT":{"amount":{"amount":500,"currency":"EUR"}}},
+	"allow_guessable":true,"vouchers":{"SUMMER":{"percent":10,"uses":1},"GIFT":{"amount":{"amount":500,"currency":"EUR"}}},
 	"ticket_rules":{"child":{"needs":["member"],"per_needed":2}},"keep_after_decline":true`
 
 // costs checks the price in a response, written as people would: its parts, and the amount.

@@ -21,7 +21,7 @@ type retryWorld struct {
 
 const retryEvent = `{"venue_id":"hall","event_date":"2030-05-01","show_time":"20:00","chart_id":"hall","series":"run",
 	"prices":{"gold":{"amount":5000,"currency":"EUR"},"grey":{"amount":0,"currency":"EUR"}},
-	"ticket_types":{"child":{}},"vouchers":{"OLD":{"percent":5},"TEN":{"percent":10}}}`
+	"ticket_types":{"child":{}},"allow_guessable":true,"vouchers":{"OLD":{"percent":5},"TEN":{"percent":10}}}`
 
 // retriedWrite is a write whose path and body may contain {event}, {booking}, {ticket}, {hold} and {token}, and {paid},
 // {standing}, {counter} and {entry} for what book, the last reserve, reserveAtCounter and joinWaitlist have made.

@@ -252,7 +252,8 @@ func invitedOnly(s *setup) {
 func TestInvitations(t *testing.T) {
 	h := newServer(t, invitedOnly)
 	const path, asCSV = testInvitations, "Content-Type: text/csv"
-	h.post(path, "Code;Seats\r\nseason 17;1\r\nseason 18;\r\n", asCSV).is(200).field("added", 2)
+	const counted = path + "?allow_guessable=true"
+	h.post(counted, "Code;Seats\r\nseason 17;1\r\nseason 18;\r\n", asCSV).is(200).field("added", 2)
 	h.post(path, `[{"code":"season 17","seats":2}]`).is(200).field("added", 0).field("changed", 1)
 	token := h.post(testQueue, `{"holder_id":"=ada","invitation":"season 17"}`).is(201).str("admission_token")
 	h.claimAdmitted(testEventID, "=ada", token, "s1").is(201)
@@ -271,9 +272,9 @@ func TestInvitations(t *testing.T) {
 	h.post(testQueue, `{"holder_id":"bob","invitation":"season 17"}`).fails(403, "invitation_used")
 
 	// The server makes the codes that a request leaves out.
-	made := h.post(path, `[{"code":"season 19","seats":2},{"seats":3},{}]`, "Idempotency-Key: k").is(200).count("made", 2).
+	made := h.post(counted, `[{"code":"season 19","seats":2},{"seats":3},{}]`, "Idempotency-Key: k").is(200).count("made", 2).
 		fields(fields{"added": 3, "changed": 0, "made.0.seats": 3, "made.1.seats": nil})
-	h.post(path, `[{"code":"season 19","seats":2},{"seats":3},{}]`, "Idempotency-Key: k").is(200).field("made", made.at("made"))
+	h.post(counted, `[{"code":"season 19","seats":2},{"seats":3},{}]`, "Idempotency-Key: k").is(200).field("made", made.at("made"))
 	h.post(path+"?seats=7", `[{"seats":5},{}]`).is(200).field("made.0.seats", 5).field("made.1.seats", 7)
 	h.post(path, `{"count":2,"seats":5}`).is(200).count("made", 2).field("made.0.seats", 5).field("made.1.seats", 5)
 	h.post(path, "codes\nabcd", asCSV).fails(400, "bad_request")
@@ -285,7 +286,7 @@ func TestInvitedOnly(t *testing.T) {
 	h := newServer(t)
 	event, path := h.roomEvent("2030-07-01", "", `{"max_active":10,"new_per_minute":600,"invited_only":true}`)
 	h.get(path).field("waiting_room.invited_only", true)
-	h.post(path+"/room/invitations", "code,seats\nseason 17,1\nabcd,2,3,4\n", "Content-Type: text/csv").is(200)
+	h.post(path+"/room/invitations", "code,seats\nseason 17,1\nlate comer,2,3,4\n", "Content-Type: text/csv").is(200)
 	for _, lines := range []string{"season 17,1\nSEASON-17,2", "season 17,1\nab c,2"} {
 		h.post(path+"/room/invitations", "code,seats\n"+lines, "Content-Type: text/csv").fails(400, "bad_request").has("line 3")
 	}

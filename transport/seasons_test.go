@@ -152,15 +152,15 @@ func TestVoucherOfASeries(t *testing.T) {
 	nights, _ := h.season(2040, "hall", "hall")
 	first := "/v1/events/" + nights[0]
 	second := "/v1/events/" + nights[1]
-	h.post(first+"/vouchers?scope=series", "code,percent,uses\nONCE,10,1\n", "Content-Type: text/csv").is(200)
+	h.post(first+"/vouchers?scope=series", "code,percent,uses\nONLY-ONCE,10,1\n", "Content-Type: text/csv").is(200)
 	h.post(second+"/vouchers", string(h.get(first+"/vouchers?format=csv").body), "Content-Type: text/csv").is(200)
-	h.claim(nights[0], "ann", `"seat_ids":["s0"],"voucher":"ONCE"`).is(201)
-	h.claim(nights[1], "bob", `"seat_ids":["s0"],"voucher":"ONCE"`).fails(409, "voucher_used_up")
+	h.claim(nights[0], "ann", `"seat_ids":["s0"],"voucher":"ONLY-ONCE"`).is(201)
+	h.claim(nights[1], "bob", `"seat_ids":["s0"],"voucher":"ONLY-ONCE"`).fails(409, "voucher_used_up")
 	h.get(second + "/vouchers").fields(fields{"items.0.scope": "series", "items.0.used": 1})
 	h.post(first+"/vouchers", `{"count":1,"percent":5,"scope":"series"}`).is(200).field("made.0.scope", "series")
-	h.post(first+"/series/vouchers?scope=series&amount=5&currency=EUR&uses=2&valid_until=2040-01-01&tickets=4&tickets_per_use=3", "code\nRUN\n", "Content-Type: text/csv").is(200)
-	h.get(second+"/vouchers?format=csv&code=RUN").hasColumns("amount,uses,tickets,tickets_per_use,scope", "5.00,2,4,3,series")
-	third := h.event("2040-07-01", `,"series":"y2040","vouchers":{"ALL":{"percent":5,"scope":"series"}}`)
+	h.post(first+"/series/vouchers?scope=series&amount=5&currency=EUR&uses=2&valid_until=2040-01-01&tickets=4&tickets_per_use=3", "code\nRUNS\n", "Content-Type: text/csv").is(200)
+	h.get(second+"/vouchers?format=csv&code=RUNS").hasColumns("amount,uses,tickets,tickets_per_use,scope", "5.00,2,4,3,series")
+	third := h.event("2040-07-01", `,"series":"y2040","vouchers":{"EVERY":{"percent":5,"scope":"series"}}`)
 	h.get("/v1/events/"+third+"/vouchers").field("items.0.scope", "series")
 	h.post(testEvent+"/vouchers", `{"count":1,"percent":5,"scope":"series"}`).fails(400, "bad_request")
 }

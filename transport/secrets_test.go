@@ -105,7 +105,7 @@ func TestReadersGetNoCodes(t *testing.T) {
 func TestViewersReportHasNumberedVouchers(t *testing.T) {
 	h := newServer(t)
 	for _, date := range []string{"2099-01-01", "2099-01-02"} {
-		event := h.event(date, `,"prices":{"gold":{"amount":5000,"currency":"EUR"},"grey":{"amount":5000,"currency":"EUR"}},"vouchers":{"A":{"percent":50},"B":{"percent":10}}`)
+		event := h.event(date, `,"prices":{"gold":{"amount":5000,"currency":"EUR"},"grey":{"amount":5000,"currency":"EUR"}},"allow_guessable":true,"vouchers":{"A":{"percent":50},"B":{"percent":10}}`)
 		for i, voucher := range []string{`,"voucher":"A"`, `,"voucher":"B"`, ""} {
 			h.settled(h.pay(h.claim(event, "ann", fmt.Sprintf(`"seat_ids":["s%d"]%s`, i, voucher)).is(201).str("hold_id")).is(201).location())
 		}

@@ -65,7 +65,7 @@ func TestSeriesPreviewAgreesWithTheChange(t *testing.T) {
 		{"", `{"prices":{"grey":{"amount":1200,"currency":"EUR"}}}`, "would_change:1 would_change:1 would_change:1",
 			`{"path":["prices","grey"],"from":{"amount":1000,"currency":"EUR"},"to":{"amount":1200,"currency":"EUR"}}`, "applied applied applied"},
 		{"", `{"prices":{"gold":{"amount":3000,"currency":"EUR"}}}`, "would_change:1 unchanged would_change:1", `"from":{"amount":3100`, "applied applied applied"},
-		{"", `{"vouchers":{"a":{"percent":5}},"checkout":{"name":"required"}}`, "would_change:2 would_change:2 would_change:2", `["vouchers","A"],"to":{"percent":5}`, "applied applied applied"},
+		{"", `{"allow_guessable":true,"vouchers":{"a":{"percent":5}},"checkout":{"name":"required"}}`, "would_change:2 would_change:2 would_change:2", `["vouchers","A"],"to":{"percent":5}`, "applied applied applied"},
 		{"", `{"channels":{"club":{"key":"open sesame","seat_ids":["s0","s1"]}}}`, "would_change:2 seats_unavailable would_change:2", `"seats_added"],"to":2`, "applied seats_unavailable applied"},
 		{"", `{"channels":{"club":{"seat_ids":["s1"]}}}`, "would_change:1 bad_request would_change:1", `"seats_removed"],"to":1`, "applied bad_request applied"},
 		{"", `{"channels":{"club":null}}`, "would_change:1 unchanged would_change:1", `["channels","club"],"from"`, "applied applied applied"},
@@ -188,9 +188,9 @@ func TestCalendarShowsWhatThePublicCanBuy(t *testing.T) {
 func TestCopyHasBlocksAndVouchers(t *testing.T) {
 	h := newRun(t)
 	source := runNightPath(29)
-	h.patch(source, `{"offsale_at":"2080-03-29 19:00","vouchers":{"KEPT":{"percent":5},"GONE":{"percent":5}},
+	h.patch(source, `{"onsale_at":"2021-01-01 10:00","offsale_at":"2080-03-29 19:00","vouchers":{"KEPT":{"percent":5},"GONE":{"percent":5}},
 		"channels":{"club":{"key":"open sesame","seat_ids":["s1"],"presale":{"from":"2020-01-01"}}}}`).is(200)
-	h.post(source+"/vouchers", `{"items":[{"code":"LISTED","amount":{"amount":500,"currency":"EUR"},"uses":2},{"code":"DROPPED","percent":5}]}`).is(200)
+	h.post(source+"/vouchers", `{"items":[{"code":"LISTED","amount":{"amount":500,"currency":"EUR"}},{"code":"DROPPED","percent":5}]}`).is(200)
 	h.delete(source + "/vouchers/GONE").is(204)
 	h.post(source+"/seats", `{"action":"block","seat_ids":["s0","s19"],"areas":[{"area_id":"pit","quantity":5}],"reason":"House","until":"2080-03-28 12:00"}`).is(200)
 	h.claim(runNight(29), "ann", `"seat_ids":["s1"],"channel_key":"open sesame"`).is(201)
@@ -207,7 +207,8 @@ func TestCopyHasBlocksAndVouchers(t *testing.T) {
 	h.post(source+"/copy", `{"event_date":"2080-04-06","copy_blocks":false,"copy_vouchers":false,"onsale_at":"2080-01-01 10:00"}`).is(201).
 		fields(fields{"seats.blocked": 0, "has_vouchers": nil, "presales": nil}).has("channels.club.key", "channels.club.presale")
 	h.putChart("small", hallChart(2))
-	h.post(source+"/copy", `{"event_date":"2080-04-07","chart_id":"small"}`).is(201).field("seats.blocked", 2).has("s19, pit")
+	h.post(source+"/copy", `{"event_date":"2080-04-07","chart_id":"small"}`).invalid("chart_id")
+	h.post(source+"/copy", `{"event_date":"2080-04-07","chart_id":"small","override":true}`).is(201).field("seats.blocked", 2).has("s19, pit")
 
 	const inDollars = `{"event_date":"2080-04-08","prices":{"gold":{"amount":3000,"currency":"USD"},"grey":{"amount":0,"currency":"USD"}}}`
 	h.post(source+"/copy", inDollars, "Idempotency-Key: k").is(201).field("unpublished", true)

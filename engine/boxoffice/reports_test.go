@@ -61,7 +61,7 @@ func (s *reportShop) begin(change ...func(*engine.EventSpec)) {
 
 func (s *reportShop) newEvent(date string, change ...func(*engine.EventSpec)) string {
 	spec := engine.EventSpec{
-		VenueID: "hall", ChartID: "hall", EventDate: date, Timezone: "Europe/Berlin",
+		VenueID: "hall", ChartID: "hall", EventDate: date, Timezone: "Europe/Berlin", AllowGuessable: true,
 		Prices: map[string]engine.Money{"gold": euros(6000), "silver": euros(2000)},
 	}
 	for _, set := range change {

@@ -52,6 +52,7 @@ func openInn(t *testing.T, nights int, changes ...func(*engine.EventSpec)) *inn 
 	for i := range nights {
 		n.nights = append(n.nights, enginetest.Hall(t, n.e, func(s *engine.EventSpec) {
 			s.Name = "Inn"
+			s.AllowGuessable = true
 			s.Series = "inn"
 			s.EventDate = fmt.Sprintf("2099-05-%02d", 1+i)
 			s.ShowTime = ""

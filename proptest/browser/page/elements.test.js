@@ -12,7 +12,7 @@ const openSockets = ({ sockets }) => sockets.filter((socket) => socket.readyStat
 const eventsHeard = () => window['heard'].map(({ name }) => name).filter((name) => name !== 'select');
 
 test('ticket types and a voucher are paid, and each event comes once', async (t) => {
-  const night = await venue.night(HALL, { ticket_types: { child: { Stalls: eur(10), Pit: eur(5) } }, vouchers: { TEN: { percent: 10 } } });
+  const night = await venue.night(HALL, { ticket_types: { child: { Stalls: eur(10), Pit: eur(5) } }, allow_guessable: true, vouchers: { TEN: { percent: 10 } } });
   const ada = await visitShop(t, night, ['queue', 'seat-map', 'checkout']);
   const { page } = ada;
   await ada.set('usher-queue', { texts: { 'type.child': 'Under 12' } });

@@ -24,7 +24,7 @@ test('first prices are the server’s, and its bills add up, in currencies of 0,
     const fee = (per) => ({ per, ...pick({ amount: money(300) }, { percent: (1 + below(1500)) / 100 }), only: pick(undefined, 'online', 'counter'), skip_free: pick(true, false), taxes: taxes() });
     const settings = {
       prices: { Stalls: money(pick(20, 9000, 90_000_000)), Pit: money(0) }, ticket_types: { child: { Stalls: money(pick(0, 3000)) } }, ticket_type_info: { '': { taxes: taxes() }, child: { taxes: taxes() } },
-      taxes: taxes(), fees: { a: fee('ticket'), b: fee('booking'), c: fee(pick('ticket', 'booking')) }, vouchers: { OFF: pick({ percent: pick(15, 100) }, { amount: money(2000) }) },
+      taxes: taxes(), fees: { a: fee('ticket'), b: fee('booking'), c: fee(pick('ticket', 'booking')) }, allow_guessable: true, vouchers: { OFF: pick({ percent: pick(15, 100) }, { amount: money(2000) }) },
     };
     const event = await (await venue.night(HALL, settings)).call('GET', '');
     const prices = new Prices(event, readChart(await venue.call('GET', `/v1/charts/${event.chart_id}`)));

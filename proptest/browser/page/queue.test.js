@@ -70,7 +70,7 @@ test('from the lobby to the tickets', async (t) => {
 
 test('an invitation comes from the URL, and a missing, wrong or used one is explained', async (t) => {
   const night = await venue.night(HALL, { waiting_room: { ...OPEN_ROOM, invited_only: true } });
-  await night.call('POST', '/room/invitations', [{ code: 'ADA-2030' }, { code: 'BOB-2030' }]);
+  await night.call('POST', '/room/invitations?allow_guessable=true', [{ code: 'ADA-2030' }, { code: 'BOB-2030' }]);
   await night.call('POST', '/queue', { holder_id: 'bob', invitation: 'BOB-2030' });
   const ada = await ProbingBuyer.start(t);
   const field = ada.page.locator('#queue-invitation');

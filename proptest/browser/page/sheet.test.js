@@ -104,7 +104,7 @@ test('the end of the page can be scrolled above it', async (t) => {
 });
 
 test('it stays above the on-screen keyboard, and does not close it', async (t) => {
-  const ada = await withSheet(t, await venue.night(HALL, { vouchers: { TEN: { percent: 10 } } }));
+  const ada = await withSheet(t, await venue.night(HALL, { allow_guessable: true, vouchers: { TEN: { percent: 10 } } }));
   await ada.map.choose('A-1', 'A-2');
   await ada.run(({ $, kept }) => {
     $('.voucher').open = true;

@@ -8,7 +8,7 @@ import { eur, HALL, Venue } from './support/venue.js';
 
 const PHONE = phone(390, 720);
 const FEES = { service: { per: 'ticket', percent: 7.5, display_name: 'Service' }, order: { per: 'booking', amount: eur(3), display_name: 'Booking fee' } };
-const SETTINGS = { name: 'The Seagull', guest_checkout: true, mail_to: 'everyone', fees: FEES, taxes: { 'Sales tax': { percent: 8.875 } }, vouchers: { TEN: { amount: eur(10) } } };
+const SETTINGS = { name: 'The Seagull', guest_checkout: true, mail_to: 'everyone', fees: FEES, taxes: { 'Sales tax': { percent: 8.875 } }, allow_guessable: true, vouchers: { TEN: { amount: eur(10) } } };
 
 const mail = new Mailbox();
 const venue = await Venue.start({ after }, { keys: true, flags: [...mail.flags, '--payments', 'sandbox,cash'] });

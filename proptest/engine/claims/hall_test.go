@@ -27,7 +27,7 @@ const (
 
 // The vouchers. Only the first has a limited number of uses.
 const (
-	scarce, scarceOff = "FRIEND", 700
+	scarce, scarceOff = "FRIEND-OF-ADA", 700
 	tenth             = "TENTH"
 )
 

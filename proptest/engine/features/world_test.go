@@ -141,7 +141,7 @@ func (w *world) invite(r *room) {
 	for _, holder := range holders {
 		r.invited[holder] = property.Pick(w, 2, 4, 0)
 		list := []engine.Invitation{{Code: invitationOf(holder), Seats: r.invited[holder]}}
-		must(w.e.Rooms().Invite(staff, engine.InviteRequest{EventID: w.nights[0].id, List: list}))
+		must(w.e.Rooms().Invite(staff, engine.InviteRequest{EventID: w.nights[0].id, List: list, AllowGuessable: true}))
 	}
 	w.log("invitations", r.invited)
 }
@@ -154,6 +154,7 @@ func (w *world) create(n *night, s engine.EventSpec, change func(*engine.EventSp
 	s.Timezone = zone
 	s.ChartID = w.store(n.layout.chart(n.names))
 	s.Channels = map[string]engine.Channel{fanClub: {Key: fanClubKey, SeatIDs: []string{"F-1", "F-2", "F-3"}}}
+	s.AllowGuessable = true
 	s.Vouchers = make(map[string]engine.Voucher)
 	for _, v := range vouchers {
 		s.Vouchers[v.code] = v.setting(n, w.currency)

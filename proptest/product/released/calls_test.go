@@ -39,7 +39,7 @@ const chart = `{"name":"Hall","categories":[{"name":"stalls"},{"name":"pit"}],"s
 // onSale is an event with all that a real on-sale uses.
 const onSale = `{"venue_id":"hall","chart_id":"hall","event_date":"2099-05-04","orphans":"avoid","limits":{"per_holder":6},
 "prices":{"stalls":{"amount":5000,"currency":"EUR"},"pit":{"amount":0,"currency":"EUR"}},"ticket_types":{"child":{"stalls":{"amount":2500,"currency":"EUR"}}},
-"fees":{"service":{"per":"ticket","amount":{"amount":250,"currency":"EUR"}}},"vouchers":{"FRIEND":{"percent":10,"uses":1}},
+"fees":{"service":{"per":"ticket","amount":{"amount":250,"currency":"EUR"}}},"vouchers":{"FRIEND-OF-ADA":{"percent":10,"uses":1}},
 "waiting_room":{"max_active":10,"new_per_minute":60}}`
 
 // drawn is a chart with a drawing, display names and a table.
@@ -120,9 +120,9 @@ var script = []call{
 	{method: "DELETE", path: "/v1/queue/{ticket}"},
 
 	{method: "POST", path: "/v1/events", body: `{"venue_id":"hall","chart_id":"hall","event_date":"2099-05-03","offsale_at":"2099-05-03 18:00","limits":{"per_holder":4},"waiting_room":{"max_active":10,"new_per_minute":60,"invited_only":true}}`, keep: map[string]string{"event_id": "invited"}},
-	{method: "POST", path: "/v1/events/{invited}/room/invitations", body: `[{"code":"SEASON-1","seats":2},{"code":"SEASON-2"}]`},
+	{method: "POST", path: "/v1/events/{invited}/room/invitations", body: `[{"code":"SEASON-K7Q4","seats":2},{"code":"SEASON-XM2P"}]`},
 	{method: "POST", path: "/v1/events/{invited}/queue", body: `{"holder_id":"fay"}`}, // not invited
-	{method: "POST", path: "/v1/events/{invited}/queue", body: `{"holder_id":"fay","invitation":"SEASON-1"}`, keep: map[string]string{"ticket": "ticket"}},
+	{method: "POST", path: "/v1/events/{invited}/queue", body: `{"holder_id":"fay","invitation":"SEASON-K7Q4"}`, keep: map[string]string{"ticket": "ticket"}},
 	{method: "GET", path: "/v1/queue/{ticket}", until: `"admitted"`},
 	{method: "DELETE", path: "/v1/events/{invited}/room/invitations/{code}"},
 	{method: "GET", path: "/v1/events/{invited}/room/invitations"},
@@ -132,10 +132,10 @@ var script = []call{
 	{method: "POST", path: "/v1/events/{real}/queue", body: `{"holder_id":"hal"}`, keep: map[string]string{"ticket": "ticket"}},
 	{method: "GET", path: "/v1/queue/{ticket}", until: `"admitted"`, keep: map[string]string{"admission_token": "admission"}},
 	{method: "POST", path: "/v1/reservations", body: `{"event_id":"{real}","seat_ids":["A-2"],"holder_id":"hal"}`, header: admitted}, // an orphan
-	{method: "POST", path: "/v1/reservations", body: `{"event_id":"{real}","seats":[{"seat_id":"A-1"},{"seat_id":"A-2","ticket_type":"child"}],"voucher":"friend","holder_id":"hal"}`, header: admitted, keep: map[string]string{"hold_id": "hold_id"}},
+	{method: "POST", path: "/v1/reservations", body: `{"event_id":"{real}","seats":[{"seat_id":"A-1"},{"seat_id":"A-2","ticket_type":"child"}],"voucher":"friend-of-ada","holder_id":"hal"}`, header: admitted, keep: map[string]string{"hold_id": "hold_id"}},
 	{method: "POST", path: "/v1/reservations", body: `{"event_id":"{real}","best":{"quantity":2,"ticket_types":{"child":1}},"holder_id":"hal"}`, header: admitted},
-	{method: "POST", path: "/v1/reservations", body: `{"event_id":"{real}","areas":[{"area_id":"pit","quantity":1}],"voucher":"friend","holder_id":"hal"}`, header: admitted}, // used up
-	{method: "POST", path: "/v1/reservations", body: `{"event_id":"{real}","areas":[{"area_id":"pit","quantity":3}],"holder_id":"hal"}`, header: admitted},                    // over the limit
+	{method: "POST", path: "/v1/reservations", body: `{"event_id":"{real}","areas":[{"area_id":"pit","quantity":1}],"voucher":"friend-of-ada","holder_id":"hal"}`, header: admitted}, // used up
+	{method: "POST", path: "/v1/reservations", body: `{"event_id":"{real}","areas":[{"area_id":"pit","quantity":3}],"holder_id":"hal"}`, header: admitted},                           // over the limit
 	{method: "GET", path: "/v1/reservations", query: "?holder_id=hal&event_id={real}"},
 	{method: "GET", path: "/v1/events/{real}/vouchers"},
 	{method: "POST", path: "/v1/bookings", body: `{"hold_id":"{hold_id}","payment":{"method":"sandbox"},"order_reference":"W-1","email":"hal@example.org","names":{"A-1":"Hal"}}`, keep: map[string]string{"booking_id": "booking_id"}},
@@ -169,13 +169,13 @@ var script = []call{
 	{method: "POST", path: "/v1/events", body: atCounter, keep: map[string]string{"event_id": "counter"}},
 	{method: "POST", path: "/v1/events/{counter}/seats", body: `{"action":"block","areas":[{"area_id":"pit","quantity":2}],"until":"2099-05-01 12:00"}`},
 	{method: "GET", path: "/v1/events/{counter}/blocks"},
-	{method: "POST", path: "/v1/events/{counter}/vouchers", body: `{"items":[{"code":"GIFT-1","percent":25,"uses":1,"tickets":4,"valid_until":"2099-05-01"},{"code":"GIFT-2","percent":10},{"code":"SEASON-2","percent":10}]}`},
-	{method: "POST", path: "/v1/events/{counter}/vouchers/withdraw", body: `{"items":[{"code":"GIFT-2"},{"code":"GIFT-9"}]}`},
+	{method: "POST", path: "/v1/events/{counter}/vouchers", body: `{"items":[{"code":"GIFT-K7Q4","percent":25,"uses":1,"tickets":4,"valid_until":"2099-05-01"},{"code":"GIFT-XM2P","percent":10},{"code":"SEASON-XM2P","percent":10}]}`},
+	{method: "POST", path: "/v1/events/{counter}/vouchers/withdraw", body: `{"items":[{"code":"GIFT-XM2P"},{"code":"GIFT-9"}]}`},
 	{method: "DELETE", path: "/v1/events/{counter}/vouchers/{code}"},
-	{method: "POST", path: "/v1/quotes", body: `{"event_id":"{counter}","seat_ids":["A-1","A-2"],"voucher":"GIFT-1"}`},
+	{method: "POST", path: "/v1/quotes", body: `{"event_id":"{counter}","seat_ids":["A-1","A-2"],"voucher":"GIFT-K7Q4"}`},
 	{method: "GET", path: "/v1/counter"},
 	{method: "POST", path: "/v1/counter/quotes", body: `{"event_id":"{counter}","seat_ids":["A-1"],"areas":[{"area_id":"pit","quantity":1}]}`},
-	{method: "POST", path: "/v1/counter/reservations", body: `{"event_id":"{counter}","seat_ids":["A-1","A-2"],"voucher":"GIFT-1","holder_id":"jan"}`, keep: map[string]string{"hold_id": "hold_id"}},
+	{method: "POST", path: "/v1/counter/reservations", body: `{"event_id":"{counter}","seat_ids":["A-1","A-2"],"voucher":"GIFT-K7Q4","holder_id":"jan"}`, keep: map[string]string{"hold_id": "hold_id"}},
 	{method: "PATCH", path: "/v1/reservations/{hold_id}", body: `{"seat_ids":["A-1","A-2","A-3"]}`, keep: map[string]string{"hold_id": "hold_id"}},
 	{method: "PATCH", path: "/v1/counter/reservations/{hold_id}", body: `{"seat_ids":["A-1","A-2","A-3"]}`, keep: map[string]string{"hold_id": "hold_id"}},
 	{method: "GET", path: "/v1/events/{counter}/vouchers"},
@@ -277,7 +277,7 @@ var script = []call{
 	{method: "GET", path: "/v1/events/{tonight}/units"},
 	{method: "POST", path: "/v1/events/{tomorrow}/adjustments", body: `{"counts":{"double":-1},"reason":"repair"}`, header: keyed("repair-1"), until: `"on_hand"`},
 
-	{method: "POST", path: "/v1/events", body: `{"venue_id":"hall","chart_id":"hall","event_date":"2099-09-03","guest_checkout":true,"onsale_at":"2099-01-01T10:00:00Z","waiting_room":{"max_active":10,"new_per_minute":60}}`, keep: map[string]string{"event_id": "lobby"}},
+	{method: "POST", path: "/v1/events", body: `{"venue_id":"hall","chart_id":"hall","event_date":"2099-09-03","guest_checkout":true,"prices":{"stalls":{"amount":0,"currency":"EUR"},"pit":{"amount":0,"currency":"EUR"}},"onsale_at":"2099-01-01T10:00:00Z","waiting_room":{"max_active":10,"new_per_minute":60}}`, keep: map[string]string{"event_id": "lobby"}},
 	{method: "POST", path: "/v1/guests", body: `{"event_id":"{lobby}"}`, keep: map[string]string{"token": "guest", "refresh_token": "refresh"}},
 	{method: "POST", path: "/v1/events/{lobby}/queue", body: `{}`, header: map[string]string{"Authorization": "Bearer {guest}"}},
 	{method: "POST", path: "/v1/events/{lobby}/queue/takeover", body: `{"holder_id":"ray","refresh_token":"{refresh}"}`, until: `"lobby"`},
@@ -388,7 +388,7 @@ func (p *pair) calls() error {
 		s.kept["chart_id"] = "hall"
 		s.kept["method"] = "sandbox"
 		s.kept["node_id"] = "x"
-		s.kept["code"] = "SEASON-2"
+		s.kept["code"] = "SEASON-XM2P"
 		s.kept["venue_id"] = "hall"
 		s.kept["other"] = "club" // other is a venue and its chart
 		s.kept["stock_id"] = "shop"

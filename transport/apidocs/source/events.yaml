@@ -74,7 +74,7 @@ paths:
               waiting_room: {max_active: 500, new_per_minute: 3000}
       responses:
         '201':
-          description: The new event. `warnings` lists what is free in an event without any prices, voucher codes that are easy to guess, `guest_checkout` without `confirm_email`, [channel prices that a presale does not use](/docs/reference/events#presales), and [doubtful dates](/docs/reference/events#warnings).
+          description: The new event. `warnings` lists what is free in an event without any prices, `guest_checkout` without `confirm_email`, [channel prices that a presale does not use](/docs/reference/events#presales), and [doubtful dates](/docs/reference/events#warnings).
           headers:
             Location: {$ref: '#/components/headers/Location'}
           content:
@@ -233,7 +233,7 @@ paths:
         - **To postpone** an event, change `event_date` or `show_time`. The `event_id` does not change. An explicit `offsale_at` is
           kept, and any other end of sale moves with the event. If the venue already has an event at the new date and time, the
           response is 409 `event_exists`. A change that would [break a stay or a journey](/docs/reference/series#delays-and-new-nights) is rejected too.
-          Check the response's [`warnings`](/docs/reference/events#warnings).
+          So is a later date while [blocks end before the old start](/docs/reference/events#blocks-and-channels). Check the response's [`warnings`](/docs/reference/events#warnings).
         - **To correct the time zone**, change `timezone`. The date and show time stay, so `starts_at` moves. Buyers are [mailed](/docs/api/mail) a corrected calendar entry.
           Local times in the same request are in the new zone.
         - **Limits** apply to new claims. Holders keep the seats they already have, and those count towards the limit.
@@ -325,6 +325,7 @@ paths:
         - A booking of [several nights of a series](/docs/api/bookings#nights-of-a-booking) loses only this night, and is refunded its share.
           Any other multi-event booking is cancelled as a whole, including its seats at the other events.
         - The hold of a [renewal](/docs/api/seasons#start-renewals) is not released. This night is refunded once the hold is paid.
+        - The event has nothing available from then on: its free places count as `blocked`, and it gets a new `epoch`.
         - Cancelling the event again succeeds, and keeps the original `reason`.
         - With `"dry_run":true`, nothing changes, and `cancellation` in the response says what would be cancelled and refunded.
       parameters:
@@ -594,8 +595,7 @@ paths:
         a list. Do that if the `outcome` of an error is `unknown`: a long list is added in parts. Retrying a request for generated
         codes with the same `Idempotency-Key` returns the same codes.
 
-        `warnings` names codes that are easy to guess: those under 4 characters, those under 8 that are for a single use or for 50 %
-        or more, and consecutive numbers. Buyers can try only
+        [Codes that are easy to guess](/docs/reference/prices#guessable-codes) are rejected. Buyers can try only
         [a limited number](/docs/operations/security#rate-limits) of wrong codes.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
@@ -608,6 +608,7 @@ paths:
       - {name: tickets_per_use, in: query, description: 'The `tickets_per_use` for rows that have none.', schema: {type: integer, format: int64, minimum: 1, maximum: 1000}}
       - {name: scope, in: query, description: 'The `scope` for rows that have none.', schema: {$ref: '#/components/schemas/VoucherScope'}}
       - {name: dry_run, in: query, description: 'Stores nothing. The response is the error that the list would get now, or shows how it was read. Quotas are not checked.', schema: {type: boolean, default: false}}
+      - {name: allow_guessable, in: query, description: 'Accepts [codes that are easy to guess](/docs/reference/prices#guessable-codes).', schema: {type: boolean, default: false}}
       - {name: unchecked, in: query, description: 'With `dry_run`: only reads the list, for a form that asks for the missing discounts afterwards.', schema: {type: boolean, default: false}}
       - {$ref: '#/components/parameters/DecimalMark'}
       - {$ref: '#/components/parameters/DateOrder'}
@@ -784,7 +785,7 @@ components:
         hold_seconds: {type: integer, format: int64, minimum: 1, maximum: 3600, default: 480, description: 'The default duration of a hold, and the longest that a buyer''s token gets from one reservation or extension.'}
         prices:
           type: object
-          description: 'Prices by chart category: `{"Stalls":{"amount":2500,"currency":"EUR"}}` is 25.00 EUR. An event has a single currency. An event without any prices is free. Any other [needs one for each category](/docs/reference/prices#every-place-needs-a-price), which can be 0. A price below the minimum charge of every payment method is rejected.'
+          description: 'Prices by chart category: `{"Stalls":{"amount":2500,"currency":"EUR"}}` is 25.00 EUR. An event has a single currency. An event with any price or with `guest_checkout` [needs one for each category](/docs/reference/prices#every-place-needs-a-price), which can be 0. Other events are free. A price below the minimum charge of every payment method is rejected.'
           additionalProperties: {$ref: '#/components/schemas/Money'}
         ticket_types:
           type: object
@@ -827,7 +828,7 @@ components:
         pair_companions: {type: boolean, default: false, description: 'Sells a companion seat only together with an accessible seat. Other claims get 409 `companion_needs_accessible`, except at the counter.'}
         cancel_on_dispute: {type: string, enum: [open, lost], description: 'Cancels a booking as soon as a [chargeback](/docs/operations/payments#chargebacks) of it is `open`, or only once it is `lost`, unless one of the booking''s events has begun. By default, its tickets stay valid.'}
         resale: {type: string, enum: [always, when_sold_out, 'off'], default: always, description: 'When buyers can [list their tickets for resale](/docs/api/waiting-list#restrict-resale).'}
-        guest_checkout: {type: boolean, default: false, description: 'Lets visitors buy as [guests](/docs/api/guests), without an account at a shop.'}
+        guest_checkout: {type: boolean, default: false, description: 'Lets visitors buy as [guests](/docs/api/guests), without an account at a shop. It needs `prices`, which can be 0.'}
         confirm_email: {type: boolean, default: false, description: 'Guests must confirm an e-mail address before they join the queue or hold seats.'}
         mail_to: {type: string, enum: [guests, everyone, nobody], default: guests, description: 'Which buyers [get mail](/docs/api/mail#who-gets-mail).'}
         strategy:
@@ -846,6 +847,7 @@ components:
           description: 'Up to 255 sets of seats reserved for buyers who know a key, keyed by name: `{"fanclub":{"key":"open sesame","sections":["west-1"]}}`. A name is 1 to 64 characters from `A-Z a-z 0-9 . _ -`. Channels are in place before the event goes on sale.'
           additionalProperties: {$ref: '#/components/schemas/Channel'}
         waiting_room: {$ref: '#/components/schemas/WaitingRoom', description: 'Admits buyers a few at a time. Defaults to the room of the event''s series, if it has one. Without a waiting room, everyone can buy at once.'}
+        allow_guessable: {type: boolean, default: false, description: 'Accepts [codes and keys that are easy to guess](/docs/reference/prices#guessable-codes).'}
         without_waiting_room: {type: boolean, default: false, description: 'Keeps the new event out of the [waiting room of its series](/docs/reference/waiting-room#series). It is not stored.'}
     EventChange:
       type: object
@@ -943,7 +945,8 @@ components:
           oneOf:
           - {type: object, additionalProperties: {oneOf: [{$ref: '#/components/schemas/Channel'}, {type: 'null'}]}}
           - {type: 'null'}
-        override: {type: boolean, default: false, description: 'Lets `channels` take places that the waiting room has [promised](/docs/reference/waiting-room#what-respects-a-promise).'}
+        override: {type: boolean, default: false, description: 'Lets `channels` take places that the waiting room has [promised](/docs/reference/waiting-room#what-respects-a-promise), and a postponement leave the ends of blocks behind.'}
+        allow_guessable: {type: boolean, default: false, description: 'Accepts [codes and keys that are easy to guess](/docs/reference/prices#guessable-codes).'}
         if_version: {type: integer, format: int64, minimum: 1, description: 'The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`.'}
     Prices: {type: object, description: Keyed by category., additionalProperties: {$ref: '#/components/schemas/Money'}}
     ChannelPrices:
@@ -1192,7 +1195,7 @@ components:
         waiting_room: {$ref: '#/components/schemas/WaitingRoom'}
         created_at: {type: string, format: date-time}
         settings_version: {type: integer, format: int64, description: 'Starts at 1 and increases with each change to the settings above. Sales do not affect it.'}
-        epoch: {type: string, description: 'Changes only when the event is restored from a backup. Versions from different epochs are not comparable.'}
+        epoch: {type: string, description: 'Changes when the event moves to another chart, is cancelled, or is restored from a backup. Versions from different epochs are not comparable.'}
         version: {type: integer, format: int64, description: 'Increases with each change to the seats.'}
         seats:
           type: object
@@ -1340,6 +1343,7 @@ components:
             properties:
               area_id: {type: string}
               quantity: {type: integer, format: int64, minimum: 1, maximum: 1000000}
+        allow_guessable: {type: boolean, default: false, description: 'Accepts [codes and keys that are easy to guess](/docs/reference/prices#guessable-codes).'}
         override: {type: boolean, default: false, description: 'Also takes places that the waiting room has [promised](/docs/reference/waiting-room#what-respects-a-promise).'}
         reason: {type: string, description: 'A note for operators, at most 255 bytes.'}
         until: {type: string, description: 'When the block or allotment ends: a future time with an offset, or without one in the event''s time zone. By default it does not end.'}

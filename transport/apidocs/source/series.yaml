@@ -185,6 +185,7 @@ paths:
       - {$ref: '#/components/parameters/NightsTo'}
       - {$ref: '#/components/parameters/NightsWeekday'}
       - {$ref: '#/components/parameters/NightsShowTime'}
+      - {name: allow_guessable, in: query, description: 'Accepts [codes that are easy to guess](/docs/reference/prices#guessable-codes).', schema: {type: boolean, default: false}}
       - {$ref: '#/components/parameters/NightsDryRun'}
       - {name: percent, in: query, description: 'The discount for rows of a spreadsheet that have none, such as `10`.', schema: {type: string}}
       - {name: amount, in: query, description: 'The same as an amount in major units, such as `12.50`.', schema: {type: string}}
@@ -432,5 +433,7 @@ components:
       properties:
         event_date: {type: string, format: date}
         copy_blocks: {type: boolean, default: true, description: 'Copies the blocks, and the seats and places of channels.'}
-        copy_vouchers: {type: boolean, default: true, description: 'Vouchers for a single use are copied only if that use counts for a series that has both events.'}
+        copy_vouchers: {type: boolean, default: true, description: 'A voucher with `uses` or `tickets` is copied only if that limit counts for a series that has both events, or if `vouchers` names its code, as in `{"EARLYBIRD":{}}`.'}
+        override: {type: boolean, default: false, description: 'Copies even if the chart lacks places that are blocked or in a channel. Otherwise a copy at the same venue gets 400 with the subcode `drops_settings`.'}
+        allow_guessable: {type: boolean, default: false, description: 'Accepts [codes and keys that are easy to guess](/docs/reference/prices#guessable-codes).'}
         without_waiting_room: {type: boolean, default: false, description: 'Gives the copy no waiting room, neither the source''s nor that of its series.'}

@@ -393,6 +393,7 @@ paths:
         generated codes with the same `Idempotency-Key` returns the same codes.
       parameters:
       - {$ref: '#/components/parameters/RoomEventID'}
+      - {name: allow_guessable, in: query, description: 'Accepts [codes that are easy to guess](/docs/reference/prices#guessable-codes).', schema: {type: boolean, default: false}}
       - {name: seats, in: query, description: 'The default `seats` for invitations that do not specify it.', schema: {type: integer, format: int64, minimum: 1, maximum: 1000}}
       - {$ref: '#/components/parameters/Column'}
       - {$ref: '#/components/parameters/Sheet'}

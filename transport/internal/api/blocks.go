@@ -32,6 +32,7 @@ func readBlock(c *Request) engine.BlockRequest {
 		Reason:         body.TextOrEmpty("reason"),
 		IdempotencyKey: c.IdempotencyKey(),
 	}
+	block.AllowGuessable = body.Flag("allow_guessable", false)
 	block.Override = readOverride(c, body.Flag("override", false))
 	block.Areas = request.OptionalObjects(body, "areas", func(o *request.Fields) engine.AreaRequest {
 		return engine.AreaRequest{AreaID: o.Text("area_id"), Quantity: int(o.Integer("quantity", 1, chart.MaxCapacity))}

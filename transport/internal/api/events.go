@@ -38,6 +38,7 @@ func readSpec(c *Request) engine.EventSpec {
 		c.Body().Refuse("limits.per_holder", "is missing, and so are per_product, min_per_claim, max_per_claim, max_hold_seconds and network_percent: one of them is required")
 	}
 	spec.WithoutWaitingRoom = c.Body().Flag("without_waiting_room", false)
+	spec.AllowGuessable = c.Body().Flag("allow_guessable", false)
 	spec.IdempotencyKey = c.IdempotencyKey()
 	return spec
 }
@@ -70,6 +71,7 @@ func readChange(c *Request) engine.EventChange {
 	r.IfVersion = uint32(body.OptionalInteger("if_version", 1, math.MaxUint32))
 	r.Override = readOverride(c, body.Flag("override", false))
 	patch := request.EventPatch(body)
+	apply := patchChange(patch, body)
 
 	// The engine cannot compare a retry's Change with the original's, so it compares the patch's text.
 	r.Fingerprint = string(patch.Text())
@@ -81,9 +83,19 @@ func readChange(c *Request) engine.EventChange {
 		if err := matches(); err != nil {
 			return err
 		}
-		return patch.Apply(spec)
+		return apply(spec)
 	}
 	return r
+}
+
+// patchChange reads allow_guessable, which is not a setting, and so is no part of the patch.
+func patchChange(patch request.EventDocument, body *request.Fields) func(*engine.EventSpec) error {
+	allowGuessable := body.Flag("allow_guessable", false)
+	return func(spec *engine.EventSpec) error {
+		err := patch.Apply(spec)
+		spec.AllowGuessable = allowGuessable
+		return err
+	}
 }
 
 func eventChanged(e engine.Event) Response { return dispatch.OK(response.Event(e)) }

@@ -41,11 +41,12 @@ type newInvitations struct {
 // readInvitations applies ?seats= to invitations without a limit of their own.
 func readInvitations(c *Request) newInvitations {
 	seats := int(c.Query().Integer("seats", 1, engine.MaxInvitationSeats))
+	allowGuessable := c.Query().Flag("allow_guessable")
 	r := readCodeList(c, codelist.Invitations)
 	for i := range r.Items {
 		r.Items[i].Seats = cmp.Or(r.Items[i].Seats, seats)
 	}
-	return newInvitations{r, engine.InviteRequest{EventID: r.EventID, List: r.Items, IdempotencyKey: r.Key}}
+	return newInvitations{r, engine.InviteRequest{EventID: r.EventID, List: r.Items, IdempotencyKey: r.Key, AllowGuessable: allowGuessable}}
 }
 
 type invited struct {

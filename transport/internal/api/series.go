@@ -98,7 +98,8 @@ func readNightFilter(c *Request) (r seriesChange) {
 func readPatch(c *Request, body *request.Fields) (engine.EventChange, request.EventDocument) {
 	patch := request.EventPatch(body)
 	return engine.EventChange{
-		EventID: c.Path("event_id"), IdempotencyKey: c.IdempotencyKey(), Change: patch.Apply, Fingerprint: string(patch.Text()), Vouchers: patch.VoucherCodes(),
+		EventID: c.Path("event_id"), IdempotencyKey: c.IdempotencyKey(), Change: patchChange(patch, body), Fingerprint: string(patch.Text()), Vouchers: patch.VoucherCodes(),
+		Override: readOverride(c, body.Flag("override", false)),
 	}, patch
 }
 
@@ -107,7 +108,6 @@ func readSeriesSettings(c *Request, r *seriesChange) {
 	body := c.BodyOf(request.MaxList)
 	body.Forbid(why, "event_date", "show_time", "if_version")
 	change, patch := readPatch(c, body)
-	change.Override = readOverride(c, body.Flag("override", false))
 	r.Settings = &change
 	if patch["offsale_at"] != nil {
 		body.Refuse("offsale_at", why+", or set offsale_before_seconds")
@@ -127,8 +127,9 @@ func readEventCopy(c *Request) engine.EventCopy {
 		patch["waiting_room"] = nil // removes the source's
 		change.Fingerprint = string(patch.Text())
 	}
+	apply := change.Change
 	change.Change = func(spec *engine.EventSpec) error {
-		if err := patch.Apply(spec); err != nil {
+		if err := apply(spec); err != nil {
 			return err
 		}
 		spec.WithoutWaitingRoom = withoutRoom

@@ -58,6 +58,7 @@ type newVouchers struct {
 func (a *API) readNewVouchers(c *Request) newVouchers {
 	q := c.Query()
 	dryRun, unchecked := q.Flag("dry_run"), q.Flag("unchecked")
+	allowGuessable := q.Flag("allow_guessable")
 	if unchecked && !dryRun {
 		q.Refuse("unchecked", "needs dry_run=true")
 	}
@@ -80,7 +81,7 @@ func (a *API) readNewVouchers(c *Request) newVouchers {
 		ValidUntil: q.Text("valid_until"), Tickets: q.Text("tickets"), TicketsPerUse: q.Text("tickets_per_use"), Scope: q.Text("scope"), Dates: readDateOrder(c),
 	}
 	list := readCodeList(c, codelist.Vouchers(defaults, currency))
-	addition := engine.VoucherAddition{EventID: list.EventID, List: list.Items, IdempotencyKey: list.Key}
+	addition := engine.VoucherAddition{EventID: list.EventID, List: list.Items, IdempotencyKey: list.Key, AllowGuessable: allowGuessable}
 	return newVouchers{voucherList: list, request: addition, dryRun: dryRun, unchecked: unchecked}
 }
 
@@ -123,7 +124,7 @@ func (a *API) previewVouchers(ctx context.Context, r newVouchers) (out addedVouc
 	if r.unchecked {
 		_, err = a.Backend.Event(ctx, r.EventID) // only checks that the event exists
 	} else {
-		out.Warnings, err = a.Engine.PreviewVouchers(ctx, engine.VoucherAddition{EventID: r.request.EventID, List: r.request.List})
+		out.Warnings, err = a.Engine.PreviewVouchers(ctx, r.request)
 	}
 	out.Warnings = response.NeverNull(append(out.Warnings, r.Warnings...))
 	out.Made = []pricing.CodedVoucher{} // the vouchers with generated codes, of which a dry run has none

@@ -42,6 +42,7 @@ func (s *seatsAndPlaces) send(ctx context.Context, t *cli.Term, request client.R
 type eventBlockCmd struct {
 	seatsAndPlaces
 	guaranteeFlag
+	guessableFlag
 	Channel    string `env:"-" placeholder:"NAME" help:"Keep them for the buyers of this channel, in place of blocking them for everybody."`
 	ChannelKey string `env:"-" placeholder:"KEY" help:"The key that the channel's buyers must send. Required for a new channel."`
 	Until      string `env:"-" placeholder:"TIME" help:"When they go on general sale by themselves, at the venue, e.g. '2030-04-24 12:00'. Default: never."`
@@ -53,7 +54,7 @@ func (c *eventBlockCmd) Run(ctx context.Context, t *cli.Term) error {
 	if c.Channel+c.ChannelKey != "" {
 		action = "allot"
 	}
-	request, err := c.request(object{"action": action, "channel": c.Channel, "channel_key": c.ChannelKey, "until": c.Until, "override": c.Override, "reason": c.Reason})
+	request, err := c.request(object{"action": action, "channel": c.Channel, "channel_key": c.ChannelKey, "until": c.Until, "override": c.Override, "allow_guessable": c.AllowGuessable, "reason": c.Reason})
 	if err != nil {
 		return err
 	}

@@ -25,7 +25,7 @@ type eventChangeCmd struct {
 	IfVersion   uint32   `placeholder:"N" help:"Change nothing unless the event's settings_version is N."`
 	WaitingRoom string   `env:"-" placeholder:"MAX,PER-MINUTE" help:"Add a waiting room, also during the sale, e.g. 5000,1200. Of the --room-… flags, pace, session and return-url can also change one that exists."`
 	roomFlags   `embed:"" prefix:"room-"`
-	guaranteeFlag
+	Override    bool `env:"-" help:"Give channels places that the waiting room has promised, or postpone the event although blocks end before its old start."`
 	seriesFlags
 	client.WriteFlags
 }

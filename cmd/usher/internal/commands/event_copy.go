@@ -28,6 +28,7 @@ type eventCopyCmd struct {
 	Unpublished        bool `env:"-" help:"Hide the copies from everybody without a key for them."`
 	NoBlocks           bool `env:"-" help:"Leave out the blocks, and the seats of channels."`
 	NoVouchers         bool `env:"-" help:"Leave out the vouchers."`
+	Override           bool `env:"-" help:"Copy even if the chart's current version lacks places that are blocked or in a channel."`
 	WithoutWaitingRoom bool `env:"-" help:"Give the copies no waiting room, not even that of their series."`
 	client.WriteFlags
 }
@@ -38,8 +39,8 @@ const copyKey = "usher event copy"
 // firstSettingsVersion is the version of settings that have not changed since the event was created.
 const firstSettingsVersion = 1
 
-// Run creates the copies in the order of their starts, and stops at the first that fails. A gap in the series would let a stay be
-// sold without one of its nights.
+// Run creates the copies in the order of their starts, and stops at the first that fails. A gap in the series would let a trip be
+// sold without one of its legs.
 func (c *eventCopyCmd) Run(ctx context.Context, t *cli.Term) error {
 	body, err := c.body(ctx)
 	if err != nil {
@@ -105,7 +106,7 @@ func (c *eventCopyCmd) body(ctx context.Context) (object, error) {
 	c.Price = client.InCurrencyOf(ctx, c, client.EventPath(c.Event)).Prices(c.Price)
 	body["copy_blocks"] = !c.NoBlocks
 	body["copy_vouchers"] = !c.NoVouchers
-	addGiven(body, object{"series": c.Series, "unpublished": c.Unpublished, "without_waiting_room": c.WithoutWaitingRoom})
+	addGiven(body, object{"series": c.Series, "unpublished": c.Unpublished, "without_waiting_room": c.WithoutWaitingRoom, "override": c.Override})
 	const noDate = "" // send sets the date of each copy
 	return body, c.addSettings(body, noDate)
 }

@@ -21,6 +21,7 @@ type eventInviteCmd struct {
 	Count int      `placeholder:"N" help:"Generate N new codes instead, 1 to 500000. They are printed as CSV."`
 	Seats int      `placeholder:"N" help:"How many seats a code is good for, 1 to 1000, unless the file specifies it. Default: only the event's limit applies."`
 	Out   string   `placeholder:"FILE" help:"Write the new codes to this file, which must not exist."`
+	guessableFlag
 	cli.SheetFlags
 	client.ServerFlag
 }
@@ -79,10 +80,11 @@ type invited struct {
 }
 
 func (c *eventInviteCmd) send(ctx context.Context, server *client.API, body []byte) (got invited, err error) {
-	path := client.EventPath(c.Event) + "/room/invitations"
+	query := client.Query{"allow_guessable": client.IfSet(c.AllowGuessable)}
 	if c.Seats != 0 {
-		path += "?seats=" + strconv.Itoa(c.Seats)
+		query["seats"] = strconv.Itoa(c.Seats)
 	}
+	path := query.On(client.EventPath(c.Event) + "/room/invitations")
 	_, err = server.Do(ctx, client.Post(path, body).WithSheet(c.SheetFlags), &got)
 	return got, err
 }

@@ -22,7 +22,7 @@ type settingFlags struct {
 	OffsaleBefore  *cli.Period `env:"-" placeholder:"DURATION" help:"End sales so long before the start, also if that moves: 15m, 2h or 1d. 0 is the start itself."`
 	OffsaleAfter   *cli.Period `env:"-" placeholder:"DURATION" help:"End sales so long after the start. A night without a show time starts at midnight, so 28h is 04:00 the next morning."`
 	HoldSeconds    int         `placeholder:"N" help:"How long a hold lasts, 1 to 3600. A new event without it has 480."`
-	Price          []string    `sep:"none" placeholder:"CATEGORY=AMOUNT" help:"Price of a category, e.g. 'Stalls=25.00 EUR'. A whole number is in minor units: 2500EUR. Repeatable. Each category needs one, unless the whole event is free."`
+	Price          []string    `sep:"none" placeholder:"CATEGORY=AMOUNT" help:"Price of a category, e.g. 'Stalls=25.00 EUR'. A whole number is in minor units: 2500EUR. Repeatable. Each category needs one, which can be 0, unless the event has neither prices nor guests."`
 	Orphans        string      `placeholder:"POLICY" help:"Whether a claim may leave a single free seat between others: allow, avoid or forbid. A new event without it allows that."`
 	PerHolder      int         `placeholder:"N" help:"How many seats and standing places one holder may have, 1 to 1000."`
 	PerProduct     []string    `env:"-" placeholder:"PRODUCT=N" help:"How many of a product one holder may have, e.g. air=1 for all items or areas named air or air.SIZE. 0 removes the limit. Repeatable."`
@@ -33,6 +33,7 @@ type settingFlags struct {
 	PairCompanions *bool       `help:"Sell companion seats only with an accessible seat, except at the counter. --pair-companions=false turns it off."`
 	Resale         string      `enum:",always,when_sold_out,off" default:"" placeholder:"always|when_sold_out|off" help:"When buyers can list their tickets for resale. A new event without it always allows that."`
 	channelFlags
+	guessableFlag
 	GuestCheckout  *bool    `help:"Let visitors buy as guests, without an account at a shop. --guest-checkout=false turns it off."`
 	ConfirmEmail   *bool    `help:"Have guests confirm an e-mail address before they queue or hold seats. --confirm-email=false turns it off."`
 	MailTo         string   `enum:",guests,everyone,nobody" default:"" placeholder:"guests|everyone|nobody" help:"Which buyers get mail. A new event without it sends mail to guests."`
@@ -53,7 +54,7 @@ func (f *settingFlags) addSettings(body object, eventDate string) error {
 	addGiven(body, object{
 		"name": f.Name, "event_date": eventDate, "show_time": f.ShowTime, "onsale_at": f.OnsaleAt, "offsale_at": f.OffsaleAt, "orphans": f.Orphans,
 	})
-	addGiven(body, object{"space": f.Space, "hold_seconds": f.HoldSeconds, "mail_to": f.MailTo, "resale": f.Resale})
+	addGiven(body, object{"space": f.Space, "hold_seconds": f.HoldSeconds, "mail_to": f.MailTo, "resale": f.Resale, "allow_guessable": f.AllowGuessable})
 	for name, on := range map[string]*bool{"guest_checkout": f.GuestCheckout, "confirm_email": f.ConfirmEmail, "pair_companions": f.PairCompanions} {
 		if on != nil {
 			body[name] = *on

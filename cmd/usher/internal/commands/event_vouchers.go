@@ -78,6 +78,7 @@ type addVouchersCmd struct {
 	Scope         string `env:"-" enum:",event,series" default:"" placeholder:"event|series" help:"Whether uses and tickets count for each event, or for the whole series. Default: the series with a choice of nights, else the event."`
 	Dates         string `env:"-" enum:",day,month" default:"" placeholder:"day|month" help:"What comes first in the file's dates, such as 03/04/2029. Default: inferred from its other dates."`
 	DryRun        bool   `env:"-" help:"Only check the file and show its first vouchers, and store nothing. With a choice of nights: what would change on each."`
+	guessableFlag
 	nightsFlags
 	cli.AmountFlags
 	cli.SheetFlags
@@ -153,6 +154,7 @@ func (c *addVouchersCmd) request(t *cli.Term) (r client.Request, err error) {
 	// in the notation of a spreadsheet's cell, as defaults for its rows.
 	body := object{"count": c.Count}
 	query := client.Query{"dates": c.Dates, "decimal": c.Decimal, "currency": c.Currency, "dry_run": client.IfSet(c.DryRun)}
+	query["allow_guessable"] = client.IfSet(c.AllowGuessable)
 	for name, n := range map[string]int{"uses": c.Uses, "tickets": c.Tickets, "tickets_per_use": c.TicketsPerUse} {
 		if n != 0 {
 			body[name] = n

@@ -22,7 +22,7 @@ import (
 )
 
 type Change struct {
-	Override bool                       // make the change even if it breaks the waiting room's guarantee of tickets
+	Override bool                       // make the change even if it breaks the waiting room's guarantee, or leaves the ends of blocks behind
 	Apply    func(*settings.Spec) error // edits a copy of the settings
 	// Vouchers names the codes of the event's separate voucher list that are added to the copy for Apply to edit.
 	Vouchers []string
@@ -61,10 +61,18 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 	cmd := &boxoffice.ChangeEvent{Event: ref.No, IfVersion: ref.Version, Override: change.Override && ref.Settings.Guarantees()}
 	next, err := m.changed(ctx, ref, func(spec *settings.Spec) error {
 		spec.Vouchers = editableVouchers
-		return change.Apply(spec)
+		if err := change.Apply(spec); err != nil || spec.AllowGuessable {
+			return err
+		}
+		return CheckSecrets(ctx, ref, spec.Vouchers, spec.Channels)
 	}, &cmd.Channels)
 	if err != nil {
 		return nil, err
+	}
+	if !change.Override {
+		if err := checkBlocksOutlast(ctx, ref, next); err != nil {
+			return nil, err
+		}
 	}
 
 	cmd.OffsaleAt, err = saleEndAfter(ref, next)
@@ -181,6 +189,14 @@ func (m *Manager) checkChange(ctx context.Context, ref *catalog.Event, next *set
 	restrictsOrphans := settings.OrphanPolicies[next.Orphans] != settings.OrphanPolicies[eventspec.OrphansAllow]
 	if lacksSeatingPlan && next.Orphans != was.Orphans && restrictsOrphans {
 		return input.Invalid("orphans", "needs to know which seats are adjacent, and an earlier release created the event without that: change the event's chart to the same chart first")
+	}
+	if err := next.CheckProductNames(was, ref.Chart.Shown()); err != nil {
+		return err
+	}
+	if next.GuestCheckout && !was.GuestCheckout {
+		if err := settings.RequirePrices(newlyUnpriced(ref, next)); err != nil {
+			return err
+		}
 	}
 	if !was.SamePrices(next) {
 		if err := checkCurrency(ctx, ref, next.Pricing().Currency()); err != nil {

@@ -126,7 +126,7 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *sett
 		return nil, nil, err
 	}
 	setRounding(set)
-	if err := settings.RequirePrices(set.Unpriced(index)); err != nil {
+	if err := cmp.Or(settings.RequirePrices(set.Unpriced(index)), set.CheckProductNames(nil, index), CheckNewSecrets(spec, nil)); err != nil {
 		return nil, nil, err
 	}
 

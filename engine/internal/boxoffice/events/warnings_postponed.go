@@ -3,13 +3,45 @@ package events
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/invalid"
 )
+
+// checkBlocksOutlast rejects a postponement by a day or more while a block ends before the old start. House seats that were to be
+// released on the evening would go on sale long before it. A later end has been moved already.
+func checkBlocksOutlast(ctx context.Context, ref *catalog.Event, next *settings.Settings) error {
+	oldStart := ref.Settings.StartsAt
+	if ref.Settings.ShowTime == "" {
+		oldStart = ref.Settings.EndOfDay()
+	}
+	const aDay = 23 * time.Hour // when clocks go forward
+	if next.StartsAt.Sub(ref.Settings.StartsAt) < aDay || next.EventDate == ref.Settings.EventDate {
+		return nil
+	}
+	var timed blocks
+	if err := txn.Read(replicas.WithLevel(ctx, replicas.Linearizable), ref, func(v txn.View) error {
+		timed = timedBlocks(v)
+		return nil
+	}); err != nil {
+		return err
+	}
+	timed.list = slices.DeleteFunc(timed.list, func(b *block) bool { return b.Until > oldStart.UnixMilli() })
+	if len(timed.list) == 0 {
+		return nil
+	}
+	causes := timed.warnings(func(b *block) string {
+		return "would still release " + b.size() + " on " + next.Format(time.UnixMilli(b.Until))
+	})
+	return input.Refused(invalid.ReleasesEarly, "event_date", "%s. Block or allot the places until a later time first, or set override to keep these ends", summarize(causes))
+}
 
 // postponementWarnings lists the expiry times of blocks, channels and vouchers, which do not move with an event. Only staff know
 // whether one depends on the show, as for house seats, or on the calendar, as for a presale.

@@ -30,9 +30,15 @@ var errTooMany = fmt.Errorf("%w: the limit is %d", boxoffice.ErrTooManyVouchers,
 // Reserve takes room for n more vouchers of an event from its venue's quota.
 type Reserve func(ctx context.Context, ref *catalog.Event, n int) error
 
+// List holds vouchers to add.
+type List struct {
+	Items          []pricing.CodedVoucher
+	AllowGuessable bool
+}
+
 // Add adds or replaces vouchers, and generates the missing codes. It returns how many are new, and those with generated codes.
 // Nothing is added unless all are valid and fit.
-func Add(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, key txn.Key, reserve Reserve) (added int, made []pricing.CodedVoucher, err error) {
+func Add(ctx context.Context, ref *catalog.Event, list List, key txn.Key, reserve Reserve) (added int, made []pricing.CodedVoucher, err error) {
 	a, err := planAddition(ctx, ref, list, key)
 	if err != nil {
 		return 0, nil, err
@@ -43,7 +49,7 @@ func Add(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, k
 }
 
 // PreviewAdd returns how many vouchers Add would add or change. It does not check quotas.
-func PreviewAdd(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher) (int, error) {
+func PreviewAdd(ctx context.Context, ref *catalog.Event, list List) (int, error) {
 	a, err := planAddition(ctx, ref, list, txn.Key{})
 	if err == nil {
 		err = a.check(ctx, func(context.Context, *catalog.Event, int) error { return nil })
@@ -59,6 +65,7 @@ func PreviewAdd(ctx context.Context, ref *catalog.Event, list []pricing.CodedVou
 
 type addition struct {
 	ref     *catalog.Event
+	given   List
 	entries []boxoffice.Voucher
 	made    []pricing.CodedVoucher // the vouchers that got a generated code
 
@@ -67,7 +74,8 @@ type addition struct {
 	invalid error
 }
 
-func planAddition(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, key txn.Key) (*addition, error) {
+func planAddition(ctx context.Context, ref *catalog.Event, given List, key txn.Key) (*addition, error) {
+	list := given.Items
 	if len(list) > Max {
 		return nil, errTooMany
 	}
@@ -79,7 +87,7 @@ func planAddition(ctx context.Context, ref *catalog.Event, list []pricing.CodedV
 	if err != nil {
 		return nil, err
 	}
-	plan := &addition{ref: ref, entries: make([]boxoffice.Voucher, len(list))}
+	plan := &addition{ref: ref, given: given, entries: make([]boxoffice.Voucher, len(list))}
 	seen := make(map[string]bool, len(list))
 	for i, voucher := range list {
 		if err := ref.Settings.NormalizeVoucher(&voucher.Voucher, ""); err != nil {
@@ -102,6 +110,11 @@ func planAddition(ctx context.Context, ref *catalog.Event, list []pricing.CodedV
 func (a *addition) check(ctx context.Context, reserve Reserve) error {
 	if a.invalid != nil {
 		return a.invalid
+	}
+	if !a.given.AllowGuessable {
+		if err := checkList(ctx, a.ref, a.given.Items); err != nil {
+			return err
+		}
 	}
 	return makeRoom(ctx, a.ref, a.entries, reserve)
 }

@@ -1,86 +1,116 @@
 package vouchers
 
 import (
+	"context"
 	"fmt"
-	"strconv"
-	"strings"
 	"unicode/utf8"
 
-	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
-	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/pricing"
 )
 
-// Lengths of codes, in characters. A short code is fine for a small discount that is advertised anyway.
+// minCode is in characters. It is enough for a small discount that is advertised anyway.
+const minCode = 4
+
+// secrecy says how hard to guess a voucher's code must be.
+type secrecy int
+
 const (
-	minCode         = 4
-	minValuableCode = 8 // of a voucher for a single use, or for half the price or more
+	advertised secrecy = iota // a small discount for any number of buyers
+	limited                   // in its uses or tickets, so each code is meant for certain people
+	valuable                  // for a single use, or for half the price or more
 )
 
-func WarningsOf(byCode map[string]pricing.Voucher) []chart.Problem {
-	var list []pricing.CodedVoucher
-	for _, code := range input.SortedKeys(byCode) {
-		list = append(list, pricing.CodedVoucher{Code: code, Voucher: byCode[code]})
+func secrecyOf(v *pricing.Voucher) secrecy {
+	switch {
+	case v.Uses == 1 || v.Percent >= 50_00: // hundredths of a percent
+		return valuable
+	case v.Uses > 0 || v.Tickets > 0:
+		return limited
 	}
-	return Warnings(list)
+	return advertised
 }
 
-// Warnings reports codes that are easy to guess, and the first amount that will be rounded. They are not errors, because the
-// codes may be printed already.
-func Warnings(list []pricing.CodedVoucher) (warnings []chart.Problem) {
-	var short, consecutive []string
-	seen := make(map[numbered]bool)
-	for i := range list {
-		v := &list[i]
-		code := pricing.Code(v.Code)
-		if isTooShort(code, &v.Voucher) {
-			short = append(short, code)
-		}
-		if warnings == nil {
-			warnings = settings.RoundingWarning("vouchers."+code, v.Amount)
-		}
-		if c, ok := splitNumber(code); ok {
-			if seen[numbered{c.prefix, c.n - 1}] || seen[numbered{c.prefix, c.n + 1}] {
-				consecutive = append(consecutive, code)
-			}
-			seen[c] = true
-		}
-	}
-	warn := func(codes []string, why string) {
-		if len(codes) == 0 {
-			return
-		}
-		if len(codes) > 1 {
-			why += fmt.Sprintf(". So are %d more", len(codes)-1)
-		}
-		warnings = append(warnings, chart.Problem{Where: "vouchers." + codes[0], Problem: "is easy to guess: " + why})
-	}
-	warn(short, fmt.Sprintf("use at least %d characters, and %d for a single use or a discount of 50 %% or more", minCode, minValuableCode))
-	warn(consecutive, "it differs from another code only by 1 in its number")
-	return warnings
-}
+// A lookup finds a voucher that existed before a request, by its normalized code.
+type lookup func(code string) (pricing.Voucher, bool)
 
-// isTooShort accepts an empty code, since one will be generated.
-func isTooShort(code string, v *pricing.Voucher) bool {
+// whyGuessable returns "" for a code that is hard to guess, or that was already accepted for as much. requested has the request's codes.
+func whyGuessable(code string, v *pricing.Voucher, requested map[string]bool, existing lookup) string {
+	level := secrecyOf(v)
+	if old, exists := existing(code); exists && secrecyOf(&old) >= level {
+		return ""
+	}
 	needed := minCode
-	if v.Uses == 1 || v.Percent >= 50_00 { // hundredths of a percent
-		needed = minValuableCode
+	if level == valuable {
+		needed = input.MinSecretCode
 	}
-	return code != "" && utf8.RuneCountInString(code) < needed
+	if utf8.RuneCountInString(code) < needed {
+		return input.TooShort(needed)
+	}
+	exists := func(other string) bool {
+		_, found := existing(other)
+		return found || requested[other]
+	}
+	if level != advertised && input.HasNeighbor(code, exists) {
+		return input.FollowsOther
+	}
+	return ""
 }
 
-type numbered struct {
-	prefix string
-	n      int64
+// CheckNew rejects guessable codes in the settings of a new event. inherited has those of the event that it is copied from.
+func CheckNew(byCode, inherited map[string]pricing.Voucher) error {
+	return checkSettings(byCode, func(code string) (pricing.Voucher, bool) {
+		v, found := inherited[code]
+		return v, found
+	})
 }
 
-func splitNumber(code string) (c numbered, ok bool) {
-	c.prefix = strings.TrimRight(code, "0123456789")
-	if c.prefix == code {
-		return c, false
+// CheckChanged rejects guessable codes in the changed settings of an event.
+func CheckChanged(v txn.View, byCode map[string]pricing.Voucher) error {
+	return checkSettings(byCode, lookupIn(v))
+}
+
+func lookupIn(v txn.View) lookup {
+	return func(code string) (pricing.Voucher, bool) { return Find(v, code) }
+}
+
+func checkSettings(byCode map[string]pricing.Voucher, existing lookup) error {
+	requested := make(map[string]bool, len(byCode))
+	for code := range byCode {
+		requested[pricing.Code(code)] = true
 	}
-	n, err := strconv.ParseInt(code[len(c.prefix):], 10, 64)
-	c.n = n
-	return c, err == nil
+	for _, code := range input.SortedKeys(byCode) {
+		if why := whyGuessable(pricing.Code(code), new(byCode[code]), requested, existing); why != "" {
+			return input.Guessable("vouchers."+code, why)
+		}
+	}
+	return nil
+}
+
+// checkList rejects guessable codes in an addition. An empty code will be generated.
+func checkList(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher) error {
+	requested := make(map[string]bool, len(list))
+	for i := range list {
+		requested[pricing.Code(list[i].Code)] = true
+	}
+	const perLock = 100 // a code takes some twenty lookups
+	for from := 0; from < len(list); from += perLock {
+		if err := txn.Local(ctx, ref, func(v txn.View) error {
+			existing := lookupIn(v)
+			for i := from; i < min(from+perLock, len(list)); i++ {
+				if list[i].Code == "" {
+					continue
+				}
+				if why := whyGuessable(pricing.Code(list[i].Code), &list[i].Voucher, requested, existing); why != "" {
+					return input.Guessable(fmt.Sprintf("items[%d].code", i), why)
+				}
+			}
+			return nil
+		}); err != nil {
+			return err
+		}
+	}
+	return nil
 }

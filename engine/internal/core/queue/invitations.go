@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm/propose"
@@ -88,6 +89,53 @@ func (r *Room) Invite(ctx context.Context, list []waitroom.Invitation) (added in
 		list = list[n:]
 	}
 	return added, replicas.Applied(r.q.Replicas.AwaitWrites(ctx, r.Group))
+}
+
+// CheckGuessable rejects the first new code of a list that is easy to guess. isGenerated says which codes are random.
+func (r *Room) CheckGuessable(ctx context.Context, list []waitroom.Invitation, isGenerated func(index int) bool) error {
+	if err := r.q.Replicas.AwaitWrites(ctx, r.Group); err != nil {
+		return err
+	}
+	var own []int
+	requested := map[string]bool{}
+	for i := range list {
+		if !isGenerated(i) {
+			own = append(own, i)
+			requested[waitroom.CodeKey(list[i].Code)] = true
+		}
+	}
+	const perLock = 100 // a code takes some twenty lookups
+	for chunk := range slices.Chunk(own, perLock) {
+		var refusal error
+		err := r.View(func(room *waitroom.Room, _ int64) {
+			for _, i := range chunk {
+				if why := whyGuessable(room, waitroom.CodeKey(list[i].Code), requested); why != "" {
+					refusal = input.Guessable(fmt.Sprintf("invitations[%d].code", i), why)
+					return
+				}
+			}
+		})
+		if err = cmp.Or(err, refusal); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func whyGuessable(room *waitroom.Room, key string, requested map[string]bool) string {
+	isKnown := func(key string) bool {
+		_, known := room.Invitation(key)
+		return known
+	}
+	switch {
+	case isKnown(key):
+		return ""
+	case len(key) < input.MinSecretCode:
+		return input.TooShort(input.MinSecretCode)
+	case input.HasNeighbor(key, func(other string) bool { return requested[other] || isKnown(other) }):
+		return input.FollowsOther
+	}
+	return ""
 }
 
 // checkCapacity refuses too many invitations before the first command, because a long list takes several.

@@ -133,6 +133,22 @@ func CheckChannelKey(field, key string) error {
 	return input.CheckText(field, key)
 }
 
+// CheckKeysApart rejects a key that follows from another by counting, so that the buyers of one channel cannot open the next. owner
+// returns the channel that has a key already, or "".
+func CheckKeysApart(want map[string]eventspec.Channel, owner func(key string) string) error {
+	requested := make(map[string]bool, len(want))
+	for _, channel := range want {
+		requested[channel.Key] = true
+	}
+	exists := func(key string) bool { return requested[key] || owner(key) != "" }
+	for _, name := range input.SortedKeys(want) {
+		if key := want[name].Key; key != "" && owner(key) != name && input.HasNeighbor(key, exists) {
+			return input.Guessable("channels."+name+".key", input.FollowsOther)
+		}
+	}
+	return nil
+}
+
 // ErrChannelsTooLarge rejects channels that do not fit into one command.
 var ErrChannelsTooLarge = input.Invalid("channels", "list too many scattered seats for one request: add some of them later, with the action allot")
 

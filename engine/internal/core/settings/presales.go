@@ -28,6 +28,9 @@ func (s *Settings) fillPresales(channels map[string]eventspec.Channel, old *Sett
 		if err := s.normalizePresale(&p); err != nil {
 			return input.WithPath("channels."+name+".presale.", err)
 		}
+		if s.OnsaleAt == nil && opensSaleWithPresale(old, name) {
+			return input.Invalid("onsale_at", "is required with the presale of %s: without it, the general sale begins at once", name)
+		}
 		if s.Presales == nil {
 			s.Presales = make(map[string]eventspec.Presale)
 		}
@@ -37,6 +40,15 @@ func (s *Settings) fillPresales(channels map[string]eventspec.Channel, old *Sett
 		return input.Invalid("channels", "%d have a presale, at most %d are allowed", len(s.Presales), inventory.MaxPresales)
 	}
 	return nil
+}
+
+// opensSaleWithPresale reports whether a channel's presale is new, at an event that the public has not been offered yet.
+func opensSaleWithPresale(old *Settings, channel string) bool {
+	if old == nil {
+		return true
+	}
+	_, hadPresale := old.Presales[channel]
+	return !hadPresale && (old.Unpublished || old.OnsaleAt != nil)
 }
 
 func (s *Settings) normalizePresale(p *eventspec.Presale) error {

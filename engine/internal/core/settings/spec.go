@@ -42,5 +42,6 @@ type Spec struct {
 	Channels           map[string]eventspec.Channel `json:"channels,omitempty"`
 	WaitingRoom        *eventspec.WaitingRoom       `json:"waiting_room,omitempty"`
 	WithoutWaitingRoom bool                         `json:"-"`
+	AllowGuessable     bool                         `json:"-"`
 	IdempotencyKey     string                       `json:"-"`
 }

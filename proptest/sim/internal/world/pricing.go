@@ -19,8 +19,8 @@ const (
 	earlyBirdCap = 2  // in each event
 	feeTax       = 48 // cents: 19 % on top of ticketFee
 
-	halfPrice   = "HALF" // the code of the voucher
-	voucherUses = 3      // in each event
+	halfPrice   = "HALF-PRICE" // the code of the voucher
+	voucherUses = 3            // in each event
 )
 
 func (b *buyer) cost(tickets ...engine.Ticket) (cents int64) {

@@ -27,7 +27,7 @@ async function open(t, settings = {}, { flags = ['--payments', 'cash,card'], ...
 
 test('customers are served by keyboard alone, past a waiting room and a limit per holder', async (t) => {
   const { server, person, page, event_id, type, ready, bookings } = await open(t, {
-    ...TYPES, name: MARKUP, waiting_room: { max_active: 1, new_per_minute: 1 }, limits: { per_holder: 5 }, vouchers: { TEN: { percent: 10 } },
+    ...TYPES, name: MARKUP, waiting_room: { max_active: 1, new_per_minute: 1 }, limits: { per_holder: 5 }, allow_guessable: true, vouchers: { TEN: { percent: 10 } },
     fees: { desk: { per: 'booking', amount: euros(1), display_name: 'Booking fee' } },
   });
   await ready();

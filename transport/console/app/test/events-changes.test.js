@@ -18,6 +18,8 @@ test('a postponement names what stays, and frees its date', async (t) => {
   await admin.screenshot('events-date-taken');
   await admin.fill({ Date: '2030-06-01' });
   await admin.press('Postpone');
+  await admin.sees('The block "House seats" would still release 2 seats');
+  await admin.press('Postpone anyway');
   await admin.sees('set its end to 2030-06-01 17:30');
   await admin.screenshot('events-postponed');
   await admin.press('Done');
@@ -69,6 +71,8 @@ test('a move names the blocks and prices that it would lose', async (t) => {
   await admin.fill({ 'Stalls, row A, seat 1': 'new-A-1', Reason: 'New ids' });
   await admin.sees('(1 added, 1 removed)');
   await admin.press('Move the event');
+  await admin.sees('Some settings would be lost');
+  await admin.press('Accept the loss');
   await admin.sees('The event has its new chart.');
   await admin.sees('Individual prices are lost for 1 seat');
   await admin.screenshot('events-moved');

@@ -157,8 +157,10 @@ test('vouchers are added, generated, imported, exported and withdrawn', async (t
   await shop.press('Add voucher');
   await shop.sees('There is a voucher with this code.');
   await shop.inspect('events-voucher');
-  await shop.fill({ Code: FORMULA });
+  await shop.fill({ Code: FORMULA, 'Orders for each code': 1 });
   await shop.press('Add voucher');
+  await shop.sees('is easy to guess, because it has fewer than 8 characters.');
+  await shop.press('Use it anyway');
   await shop.sees('1 voucher added.');
   await shop.press('Generate codes');
   await shop.fill({ 'How many': 3, Percent: 10 });

@@ -61,7 +61,7 @@ test('on a phone, the end of a hold and a slow sale come into sight', async (t) 
 
 test('the bill adds up before and after the sale, also when a colleague has completed it', async (t) => {
   const { server, clerk } = await openCounter(t, {
-    taxes: { VAT: { percent: 7, included: true }, City: { percent: 3.3 } }, vouchers: { TEN: { percent: 10 } },
+    taxes: { VAT: { percent: 7, included: true }, City: { percent: 3.3 } }, allow_guessable: true, vouchers: { TEN: { percent: 10 } },
     fees: { Service: { per: 'ticket', percent: 3.5 }, Desk: { per: 'booking', amount: euros(3) } },
   });
   async function readBill() {

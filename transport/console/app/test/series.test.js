@@ -170,9 +170,9 @@ test('taxes, lists of vouchers and channels reach all dates, and a package sells
   await shop.openDialog('Generate codes');
   await submit({ 'How many': 2, Percent: 10 });
   await shop.openDialog('Import a list');
-  await shop.upload('File', 'codes.csv', 'code,percent\nONE,15\nTWO,25\n');
+  await shop.upload('File', 'codes.csv', 'code,percent\nFIRST,15\nSECOND,25\n');
   await submit({});
-  await shop.openDialog('Withdraw ONE');
+  await shop.openDialog('Withdraw FIRST');
   await submit({ Reason: 'Leaked' });
   const { items } = await read('/vouchers');
   assert.deepEqual([items.map(({ scope }) => scope), items], [['series', 'series', 'series'], (await read('/vouchers', HAMLET)).items]);

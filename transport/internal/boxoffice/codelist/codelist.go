@@ -171,5 +171,5 @@ func (l *List[T]) Explain(err error) error {
 		return err
 	}
 	_, field, _ := strings.Cut(rest, ".")
-	return problem.BadField("body", fmt.Sprintf("%s: %s: %s", l.location(i), field, invalid.Problem))
+	return &engine.InvalidError{Field: "body", Problem: fmt.Sprintf("%s: %s: %s", l.location(i), field, invalid.Problem), Subcode: invalid.Subcode}
 }
