@@ -858,6 +858,7 @@ const (
 const (
 	SaleCheckWarningAnonymousGuests     SaleCheckWarning = "anonymous_guests"
 	SaleCheckWarningCodesNeedMail       SaleCheckWarning = "codes_need_mail"
+	SaleCheckWarningNoPrices            SaleCheckWarning = "no_prices"
 	SaleCheckWarningNoSignIn            SaleCheckWarning = "no_sign_in"
 	SaleCheckWarningPresalePricesUnused SaleCheckWarning = "presale_prices_unused"
 	SaleCheckWarningTicketsNotMailed    SaleCheckWarning = "tickets_not_mailed"
@@ -1514,6 +1515,9 @@ type BlockListItems struct {
 type BlockRequest struct {
 	// Action `block` takes seats off sale, and `unblock` puts them on general sale. Both remove them from their channel. `allot` assigns them to `channel`.
 	Action BlockRequestAction `json:"action"`
+
+	// AllowGuessable Accepts codes and keys that are easy to guess.
+	AllowGuessable bool `json:"allow_guessable,omitzero"`
 
 	// Areas `block` and `allot` take these places from general sale. `unblock` returns up to so many: those of `channel`, or without it blocked ones, and first those with this `reason` and `until`.
 	Areas []BlockRequestAreas `json:"areas,omitzero"`
@@ -2253,7 +2257,7 @@ type ChartMove struct {
 	// IfVersion The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`.
 	IfVersion int64 `json:"if_version,omitzero"`
 
-	// Override Lets the new chart remove places that the waiting room has promised.
+	// Override Accepts the loss of blocks, allotments, prices and limits, and lets the new chart remove places that the waiting room has promised.
 	Override bool `json:"override,omitzero"`
 
 	// Prices Prices for categories of the new chart. Other categories keep their prices.
@@ -2269,6 +2273,9 @@ type ChartMove struct {
 // ChartMovePreview What a move to another chart would do. A renamed seat is neither added nor removed.
 type ChartMovePreview struct {
 	AddedSeats int64 `json:"added_seats"`
+
+	// NeedsOverride The move would lose blocks, allotments, prices or limits, which `warnings` names. It needs `renamed`, `renamed_categories` or `override`.
+	NeedsOverride bool `json:"needs_override,omitzero"`
 
 	// Relabeled The present ids of held, booked and listed seats whose section, row or number would change. Absent if there are none.
 	Relabeled    []string `json:"relabeled,omitzero"`
@@ -3120,7 +3127,7 @@ type Event struct {
 	// DryRun True in the response to a dry run, absent otherwise.
 	DryRun bool `json:"dry_run,omitzero"`
 
-	// Epoch Changes only when the event is restored from a backup. Versions from different epochs are not comparable.
+	// Epoch Changes when the event moves to another chart, is cancelled, or is restored from a backup. Versions from different epochs are not comparable.
 	Epoch string `json:"epoch"`
 
 	// EventDate Such as `2030-05-01`. Empty for a stock.
@@ -3280,6 +3287,8 @@ type EventStrategy string
 
 // EventChange The same settings as for a new event. `null` removes a setting.
 type EventChange struct {
+	// AllowGuessable Accepts codes and keys that are easy to guess.
+	AllowGuessable  bool                                          `json:"allow_guessable,omitzero"`
 	CancelOnDispute nullable.Nullable[EventChangeCancelOnDispute] `json:"cancel_on_dispute,omitempty"`
 	ChannelPrices   nullable.Nullable[map[string]*map[string]any] `json:"channel_prices,omitempty"`
 
@@ -3309,7 +3318,7 @@ type EventChange struct {
 	OnsaleAt             nullable.Nullable[string]             `json:"onsale_at,omitempty"`
 	Orphans              nullable.Nullable[EventChangeOrphans] `json:"orphans,omitempty"`
 
-	// Override Lets `channels` take places that the waiting room has promised.
+	// Override Lets `channels` take places that the waiting room has promised, and a postponement leave the ends of blocks behind.
 	Override       bool                    `json:"override,omitzero"`
 	PairCompanions nullable.Nullable[bool] `json:"pair_companions,omitempty"`
 
@@ -3375,12 +3384,18 @@ type EventChangeResale string
 
 // EventCopy All other fields are a merge patch on the source's settings. It can have any setting of a new event.
 type EventCopy struct {
+	// AllowGuessable Accepts codes and keys that are easy to guess.
+	AllowGuessable bool `json:"allow_guessable,omitzero"`
+
 	// CopyBlocks Copies the blocks, and the seats and places of channels.
 	CopyBlocks *bool `json:"copy_blocks,omitempty"`
 
-	// CopyVouchers Vouchers for a single use are copied only if that use counts for a series that has both events.
+	// CopyVouchers A voucher with `uses` or `tickets` is copied only if that limit counts for a series that has both events, or if `vouchers` names its code, as in `{"EARLYBIRD":{}}`.
 	CopyVouchers *bool  `json:"copy_vouchers,omitempty"`
 	EventDate    string `json:"event_date"`
+
+	// Override Copies even if the chart lacks places that are blocked or in a channel. Otherwise a copy at the same venue gets 400 with the subcode `drops_settings`.
+	Override bool `json:"override,omitzero"`
 
 	// WithoutWaitingRoom Gives the copy no waiting room, neither the source's nor that of its series.
 	WithoutWaitingRoom   bool           `json:"without_waiting_room,omitzero"`
@@ -3400,6 +3415,9 @@ type EventMovePreview struct {
 	// Conflicts Seats that the chart lacks, and that are held, booked or listed for resale.
 	Conflicts []EventMovePreviewConflicts `json:"conflicts"`
 	EventID   string                      `json:"event_id"`
+
+	// NeedsOverride The move would lose blocks, allotments, prices or limits, which `warnings` names. It needs `renamed`, `renamed_categories` or `override`.
+	NeedsOverride bool `json:"needs_override,omitzero"`
 
 	// Possible If false, `problem` says why.
 	Possible bool `json:"possible"`
@@ -3450,6 +3468,9 @@ type EventPage struct {
 
 // EventSpec An event needs `venue_id` and `event_date`, and a stock only `stock_id`.
 type EventSpec struct {
+	// AllowGuessable Accepts codes and keys that are easy to guess.
+	AllowGuessable bool `json:"allow_guessable,omitzero"`
+
 	// CancelOnDispute Cancels a booking as soon as a chargeback of it is `open`, or only once it is `lost`, unless one of the booking's events has begun. By default, its tickets stay valid.
 	CancelOnDispute EventSpecCancelOnDispute `json:"cancel_on_dispute,omitzero"`
 
@@ -3474,7 +3495,7 @@ type EventSpec struct {
 	// Fees Up to 20 additional charges, keyed by name: `{"service":{"per":"ticket","amount":{"amount":150,"currency":"EUR"}}}`.
 	Fees map[string]Fee `json:"fees,omitzero"`
 
-	// GuestCheckout Lets visitors buy as guests, without an account at a shop.
+	// GuestCheckout Lets visitors buy as guests, without an account at a shop. It needs `prices`, which can be 0.
 	GuestCheckout bool `json:"guest_checkout,omitzero"`
 
 	// HoldSeconds The default duration of a hold, and the longest that a buyer's token gets from one reservation or extension.
@@ -3510,7 +3531,7 @@ type EventSpec struct {
 	// PairCompanions Sells a companion seat only together with an accessible seat. Other claims get 409 `companion_needs_accessible`, except at the counter.
 	PairCompanions bool `json:"pair_companions,omitzero"`
 
-	// Prices Prices by chart category: `{"Stalls":{"amount":2500,"currency":"EUR"}}` is 25.00 EUR. An event has a single currency. An event without any prices is free. Any other needs one for each category, which can be 0. A price below the minimum charge of every payment method is rejected.
+	// Prices Prices by chart category: `{"Stalls":{"amount":2500,"currency":"EUR"}}` is 25.00 EUR. An event has a single currency. An event with any price or with `guest_checkout` needs one for each category, which can be 0. Other events are free. A price below the minimum charge of every payment method is rejected.
 	Prices map[string]Money `json:"prices,omitzero"`
 
 	// Resale When buyers can list their tickets for resale.
@@ -8778,6 +8799,9 @@ type InvitationsParams struct {
 
 // InviteParams defines parameters for Invite.
 type InviteParams struct {
+	// AllowGuessable Accepts codes that are easy to guess.
+	AllowGuessable bool `form:"allow_guessable" json:"allow_guessable,omitzero"`
+
 	// Seats The default `seats` for invitations that do not specify it.
 	Seats int64 `form:"seats" json:"seats,omitzero"`
 
@@ -8912,6 +8936,9 @@ type AddSeriesVouchersParams struct {
 
 	// ShowTime Only at this time, such as `14:30`.
 	ShowTime string `form:"show_time" json:"show_time,omitzero"`
+
+	// AllowGuessable Accepts codes that are easy to guess.
+	AllowGuessable bool `form:"allow_guessable" json:"allow_guessable,omitzero"`
 
 	// DryRun Changes nothing, and shows what would happen. Quotas are not checked.
 	DryRun bool `form:"dry_run" json:"dry_run,omitzero"`
@@ -9050,6 +9077,9 @@ type AddVouchersParams struct {
 
 	// DryRun Stores nothing. The response is the error that the list would get now, or shows how it was read. Quotas are not checked.
 	DryRun bool `form:"dry_run" json:"dry_run,omitzero"`
+
+	// AllowGuessable Accepts codes that are easy to guess.
+	AllowGuessable bool `form:"allow_guessable" json:"allow_guessable,omitzero"`
 
 	// Unchecked With `dry_run`: only reads the list, for a form that asks for the missing discounts afterwards.
 	Unchecked bool `form:"unchecked" json:"unchecked,omitzero"`
@@ -9389,6 +9419,14 @@ func (a *EventCopy) UnmarshalJSON(b []byte) error {
 		return err
 	}
 
+	if raw, found := object["allow_guessable"]; found {
+		err = json.Unmarshal(raw, &a.AllowGuessable)
+		if err != nil {
+			return fmt.Errorf("error reading 'allow_guessable': %w", err)
+		}
+		delete(object, "allow_guessable")
+	}
+
 	if raw, found := object["copy_blocks"]; found {
 		err = json.Unmarshal(raw, &a.CopyBlocks)
 		if err != nil {
@@ -9411,6 +9449,14 @@ func (a *EventCopy) UnmarshalJSON(b []byte) error {
 			return fmt.Errorf("error reading 'event_date': %w", err)
 		}
 		delete(object, "event_date")
+	}
+
+	if raw, found := object["override"]; found {
+		err = json.Unmarshal(raw, &a.Override)
+		if err != nil {
+			return fmt.Errorf("error reading 'override': %w", err)
+		}
+		delete(object, "override")
 	}
 
 	if raw, found := object["without_waiting_room"]; found {
@@ -9440,6 +9486,11 @@ func (a EventCopy) MarshalJSON() ([]byte, error) {
 	var err error
 	object := make(map[string]json.RawMessage)
 
+	object["allow_guessable"], err = json.Marshal(a.AllowGuessable)
+	if err != nil {
+		return nil, fmt.Errorf("error marshaling 'allow_guessable': %w", err)
+	}
+
 	if a.CopyBlocks != nil {
 		object["copy_blocks"], err = json.Marshal(a.CopyBlocks)
 		if err != nil {
@@ -9457,6 +9508,11 @@ func (a EventCopy) MarshalJSON() ([]byte, error) {
 	object["event_date"], err = json.Marshal(a.EventDate)
 	if err != nil {
 		return nil, fmt.Errorf("error marshaling 'event_date': %w", err)
+	}
+
+	object["override"], err = json.Marshal(a.Override)
+	if err != nil {
+		return nil, fmt.Errorf("error marshaling 'override': %w", err)
 	}
 
 	object["without_waiting_room"], err = json.Marshal(a.WithoutWaitingRoom)
