@@ -70,6 +70,15 @@ func TestDoorHasNamesFromAnotherGroup(t *testing.T) {
 		}
 	}
 
+	scan := engine.CheckinRequest{Ticket: b.Tickets[1].TicketID, EventID: night}
+	in := must(e.CheckIn(ctx, scan))(t)
+	if again := must(e.CheckinByID(ctx, in.CheckinID))(t); in.Name != attendee || again.Name != attendee {
+		t.Errorf("the check-in is %+v, and later %+v", in, again)
+	}
+	if used, ok := errOf(e.CheckIn(ctx, scan)).(*engine.CheckedInError); !ok || used.Checkin.Name != attendee {
+		t.Errorf("a second scan gets %+v", used)
+	}
+
 	// A scanner's copy follows a correction.
 	enginetest.Drain(t, e)
 	list := must(office.DoorList(ctx, boxoffice.DoorListQuery{EventID: night}))(t)

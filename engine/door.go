@@ -210,7 +210,10 @@ func checkedInError(ctx context.Context, ref *catalog.Event, res *shard.Result) 
 	if !errors.Is(res.Err, ErrAlreadyCheckedIn) {
 		return nil
 	}
-	c, err := txn.Cause(ctx, ref, func(v txn.View) (Checkin, error) { return checkinOf(v, res.Number) })
+	if err := ref.Replicas.AwaitWrites(ctx, ref.Group); err != nil {
+		return err
+	}
+	c, err := localCheckin(ctx, ref, res.Number)
 	c.CheckedInAt = ref.Settings.Local(c.CheckedInAt)
 	return cmp.Or[error](err, &CheckedInError{c})
 }
@@ -237,11 +240,34 @@ func (eng *Engine) UndoCheckin(ctx context.Context, checkinID string) (Checkin, 
 
 // CheckinByID returns a check-in. Errors: ErrUnknownCheckin, read errors.
 func (eng *Engine) CheckinByID(ctx context.Context, checkinID string) (Checkin, error) {
-	return read(ctx, instanceOf(eng), tickets.CheckinID(checkinID, new(uint32)), checkinOf)
+	ref, n, err := instanceOf(eng).find(ctx, tickets.CheckinID(checkinID, new(uint32)))
+	if err != nil {
+		return Checkin{}, err
+	}
+	return readCheckin(ctx, ref, n, txn.Fresh)
 }
 
 func localCheckin(ctx context.Context, ref *catalog.Event, n uint32) (Checkin, error) {
-	return txn.Get(ctx, ref, func(v txn.View) (Checkin, error) { return checkinOf(v, n) })
+	return readCheckin(ctx, ref, n, txn.AsIs)
+}
+
+func readCheckin(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader) (out Checkin, err error) {
+	var ticket boxoffice.TicketRef
+	orderIsElsewhere := false
+	err = reader.View(ctx, ref, func(v txn.View) (err error) {
+		stored, _ := v.Office.Checkin(v.No, n)
+		ticket = stored.Ticket
+		orderIsElsewhere = v.Bundle(ticket.Booking).Home != 0
+		out, err = checkinOf(v, n)
+		return err
+	})
+	if err != nil || !orderIsElsewhere {
+		return out, err
+	}
+
+	order, err := records.OrderOf(ctx, records.Ref{Event: ref, Number: ticket.Booking})
+	out.Name = order.NameOn(ticket.Code)
+	return out, err
 }
 
 func checkinOf(v txn.View, n uint32) (out Checkin, err error) {

@@ -106,10 +106,11 @@ func classify(o *boxoffice.Office, entry *webhooks.Entry) (relevant, laterPart b
 		return o.Order(entry.Event, entry.Booking).Email != "", false
 	}
 
-	// A change of a later part puts the first part into the feed too, unless another group has reissued or checked in its tickets.
+	// A change of a later part puts the first part into the feed too. Before shard.RelayVersion, that excepts tickets that another
+	// group has reissued or checked in.
 	laterPart = records.IsLaterPart(seats, entry.Event, entry.Booking)
 	isReissueOrCheckin := entry.Kind == inventory.ChangeDetails || entry.Kind == inventory.ChangeCheckedIn
-	return laterPart && isReissueOrCheckin, laterPart
+	return laterPart && isReissueOrCheckin && seats.Version() < shard.RelayVersion, laterPart
 }
 
 func getsMail(ref *catalog.Event, holder string) bool {
