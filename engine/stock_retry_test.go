@@ -36,6 +36,7 @@ func TestLateRetryChangesNoCount(t *testing.T) {
 	e, shop, clock := openShop(t)
 	ctx := t.Context()
 	id := sellBasket(t, e, "ada", engine.Counts{"air.42": 2, "socks": 9}).BookingID
+	emptied := sellBasket(t, e, "ben", engine.Counts{"socks": 1}).BookingID
 	cancel := func(r engine.CancelRequest) func(*engine.Engine) error {
 		return func(e *engine.Engine) error { return errOf(e.CancelBooking(ctx, r)) }
 	}
@@ -56,6 +57,7 @@ func TestLateRetryChangesNoCount(t *testing.T) {
 	}{
 		{"return", cancel(engine.CancelRequest{BookingID: id, Counts: engine.Counts{"socks": 2}, IdempotencyKey: "return"})},
 		{"write-off", cancel(engine.CancelRequest{BookingID: id, Counts: engine.Counts{"socks": 1}, WriteOff: true, IdempotencyKey: "torn"})},
+		{"return of the last unit", cancel(engine.CancelRequest{BookingID: emptied, Counts: engine.Counts{"socks": 1}, IdempotencyKey: "last"})},
 		{"exchange", func(e *engine.Engine) error {
 			return errOf(e.MoveBooking(ctx, exchangeOf(id, "size", "air.42", "air.43")))
 		}},
@@ -161,6 +163,15 @@ func TestLateRetryRefundsNoMoreOfAFee(t *testing.T) {
 		}
 		passDays(t, e, clock, 3)
 	}
+}
+
+func TestLateRetryOfADeliveryIgnoresNewPrices(t *testing.T) {
+	t.Parallel()
+	e, shop, clock, delivery := openPricedShop(t)
+	must(change(t, e, "shop", func(s *engine.EventSpec) { s.Prices["cap"] = euros(12_00) }))(t)
+	passDays(t, e, clock, 3)
+	must(shop.Apply(t.Context(), delivery))(t)
+	wantLevel(t, shop, "cap", engine.Level{Free: 9})
 }
 
 func TestExchangeOfUnitsNeedsAKey(t *testing.T) {

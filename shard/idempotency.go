@@ -80,7 +80,7 @@ func (s *State) Recall(now int64, event uint32, k *inventory.Key, out *Result) b
 	}
 	n := s.checkouts.keys[k.Hash]
 	if n == 0 {
-		return false
+		return s.Live(event) != nil && s.office.RecallKey(event, k, out)
 	}
 	if r := s.checkouts.Get(n); r.pending.key.SameRequest(k) {
 		out.Event = event
@@ -127,11 +127,6 @@ func (c *Reject) apply(s *State, now int64, out *Result) {
 		return
 	}
 	if _, ok := s.startCommand(now, c.Event, &key, out); !ok {
-		return
-	}
-
-	// A retry after more than a day may have been rejected because of its own first attempt.
-	if s.version >= FinalRejectionsVersion && s.office.RecallKey(c.Event, &key, out) {
 		return
 	}
 
