@@ -50,7 +50,7 @@ type OpenPayment struct {
 type OpenPaymentPage struct {
 	Items []OpenPayment `json:"items"`
 	Next  string        `json:"next,omitempty"` // empty on the last page
-	// FailedRefunds lists refunds that failed after their payments were completed. All of them come with the first page.
+	// FailedRefunds lists the refunds that failed late and are still owed, the oldest first. All of them come with the first page.
 	FailedRefunds []FailedRefund `json:"failed_refunds,omitempty"`
 	// FailedRefundsProblem, if set, says why FailedRefunds may be incomplete.
 	FailedRefundsProblem string `json:"failed_refunds_problem,omitempty"`
@@ -76,7 +76,7 @@ type EndedPaymentPage struct {
 }
 
 // OpenPayments lists the payments that need another step by their provider. A payment that takes a step while the pages are read
-// may be listed twice. Providers get at most 5 s to list failed refunds. Errors: *InvalidError, read errors.
+// may be listed twice. Errors: *InvalidError, read errors.
 func (eng *Engine) OpenPayments(ctx context.Context, q PaymentQuery) (page OpenPaymentPage, err error) {
 	e := instanceOf(eng)
 	if err := e.checkReady(ctx, input.PageLimit(&q.Limit)); err != nil {
@@ -103,7 +103,7 @@ func (eng *Engine) OpenPayments(ctx context.Context, q PaymentQuery) (page OpenP
 	if err != nil || q.After != "" {
 		return page, err
 	}
-	failed, err := e.payments.Refunds.Recent(ctx)
+	failed, err := e.payments.Refunds.Owed(ctx)
 	if err != nil {
 		page.FailedRefundsProblem = err.Error()
 	}
@@ -156,10 +156,10 @@ type EndPaymentRequest struct {
 }
 
 // EndPayment resolves a refund or void that the provider may never complete, once the buyer was refunded some other way or the
-// amount written off. Usher stops calling the provider for it, and marks a failed refund as settled there. Seats do not change,
+// amount written off. Usher stops calling the provider for it. A FailedRefund is recorded as paid out. Seats do not change,
 // and the feed reports the refund as usual.
 //
-// It returns the payment's current state, and changes nothing unless the payment is open, so it is safe to retry.
+// It returns the payment's current state, and changes nothing unless the payment is open or its refund is owed, so it is safe to retry.
 //
 // Errors: *InvalidError, ErrUnknownHold, and ErrMoneyWanted while the payment may still result in a booking, or a dispute
 // withholds its refund.
@@ -177,11 +177,12 @@ func (a *Admin) EndPayment(ctx context.Context, r EndPaymentRequest) (Payment, e
 	return Payment(ended), err
 }
 
-// FailedRefund is a refund that the provider issued and that failed later. The buyer must be refunded some other way.
+// FailedRefund is a refund that the provider issued and that failed later. Its money is owed to the buyer until staff pay it
+// out, end it with Admin.EndPayment, or refund it again at the provider.
 type FailedRefund struct {
 	Payment
 	RefundID string    `json:"refund_id"` // the provider's id
-	Amount   *Money    `json:"amount"`    // of the refund
+	Amount   *Money    `json:"amount"`    // what is still owed of the refund
 	Reason   string    `json:"reason"`    // the provider's text
 	FailedAt time.Time `json:"failed_at"`
 }

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -79,11 +80,7 @@ func TestNobodyWaitsForASilentProvider(t *testing.T) {
 	clock.Advance(10 * time.Minute)
 	<-m.asked
 	must(metrics.Gather())(t)
-	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond) // ends only the wait for the provider
-	defer cancel()
-	if page := must(e.OpenPayments(ctx, engine.PaymentQuery{}))(t); page.FailedRefundsProblem == "" {
-		t.Error("the list does not say that failed refunds are unknown")
-	}
+	must(e.OpenPayments(t.Context(), engine.PaymentQuery{}))(t)
 }
 
 // refusing returns a provider that refuses all refunds.
@@ -351,6 +348,53 @@ func TestRefundIsPaidOutOnce(t *testing.T) {
 	must(boxoffice.Of(e).PayOut(t.Context(), boxoffice.PayoutRequest{BookingID: b.BookingID, Amount: new(euros(5000))}))(t)
 	must(e.Admin().EndPayment(t.Context(), engine.EndPaymentRequest{CheckoutID: b.HoldID, By: "ann", Reason: "paid in cash"}))(t)
 	noError(t, enginetest.Check(e))
+}
+
+// returningBank lists the failed refunds that a test gives it, and cannot be asked about one payment.
+type returningBank struct {
+	*payment.Sandbox
+	failed atomic.Pointer[payment.FailedRefund]
+}
+
+func (p *returningBank) FailedRefunds(context.Context) (all []payment.FailedRefund, _ error) {
+	if refund := p.failed.Load(); refund != nil {
+		all = append(all, *refund)
+	}
+	return all, nil
+}
+
+func (p *returningBank) SeeTo(context.Context, string, string) error { return nil }
+
+func TestRefundIsReturnedAfterItsEventIsEvicted(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	bank := &returningBank{Sandbox: payment.NewSandbox(0)}
+	clock := enginetest.NewClock(firstNight)
+	cfg := engine.Config{Dir: t.TempDir(), Groups: 1, Clock: clock, HeatOff: true, Payments: sandbox(bank)}
+	e := start(t, cfg)
+	id := enginetest.Hall(t, e, func(s *engine.EventSpec) { s.EventDate = "2030-01-02" })
+	b := book(t, e, hold(t, e, id, "A-1"))
+	awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
+	must(e.CancelBooking(ctx, engine.CancelRequest{BookingID: b.BookingID}))(t)
+	(&years{e, t, clock}).endAll()
+	if !e.IsArchived(id) {
+		t.Fatal("the event is in memory")
+	}
+
+	bank.failed.Store(&payment.FailedRefund{Refund: "re_1", Amount: *b.Amount, PaymentID: b.PaymentID, Charge: b.HoldID})
+	clock.Advance(10 * time.Minute)
+	enginetest.Drain(t, e)
+	bank.failed.Store(nil)
+	noError(t, enginetest.Snapshot(e))
+	e = reopen(t, e, cfg)
+	listed := must(e.OpenPayments(ctx, engine.PaymentQuery{}))(t).FailedRefunds
+	if got := must(e.BookingByID(ctx, b.BookingID))(t); got.Ledger.Owed != b.Amount.Amount || len(listed) != 1 {
+		t.Fatalf("the ledger is %+v, and the failed refunds are %+v", got.Ledger, listed)
+	}
+	must(boxoffice.Of(e).PayOut(ctx, boxoffice.PayoutRequest{BookingID: b.BookingID, Amount: b.Amount}))(t)
+	if listed := must(e.OpenPayments(ctx, engine.PaymentQuery{}))(t).FailedRefunds; len(listed) != 0 {
+		t.Errorf("still listed: %+v", listed)
+	}
 }
 
 // The tickets of a change are in one command, with their types.

@@ -44,7 +44,9 @@ func (c *checker) about(event uint32, check func() error) error {
 // check must run checkEvents after the checks that may defer work to it, and before checkFeed, which needs the positions that it
 // collects.
 func (c *checker) check() error {
-	steps := []func() error{c.checkIDs, c.checkBundles, c.checkCheckouts, c.checkDisputes, c.checkEndings, c.checkEvents, c.checkFeed, c.indexes.check}
+	steps := []func() error{
+		c.checkIDs, c.checkBundles, c.checkCheckouts, c.checkDisputes, c.checkFailedRefunds, c.checkEndings, c.checkEvents, c.checkFeed, c.indexes.check,
+	}
 	for _, step := range steps {
 		if err := step(); err != nil {
 			return err

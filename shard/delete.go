@@ -22,7 +22,7 @@ var (
 var (
 	ErrHasBookings = fmt.Errorf("%w: it has bookings, and cancelled ones count too. Cancel the event instead", ErrEventInUse)
 	ErrHasPayments = fmt.Errorf("%w: a payment for it is in progress, or ended less than 24 hours ago and may still succeed", ErrEventInUse)
-	ErrHasEndings  = fmt.Errorf("%w: an operator has resolved one of its payments, or a buyer has disputed one, and that record is kept", ErrEventInUse)
+	ErrHasEndings  = fmt.Errorf("%w: one of its payments was resolved by an operator, is disputed or has a failed refund, and that record is kept", ErrEventInUse)
 	ErrHasBundles  = fmt.Errorf("%w: it has holds that include other events. Cancel the event, which releases them", ErrEventInUse)
 )
 
@@ -81,6 +81,11 @@ func (s *State) RefuseDeletion(now int64, event uint32) error {
 		}
 	}
 	for _, r := range s.disputes.All() {
+		if r.Event == event {
+			return ErrHasEndings
+		}
+	}
+	for _, r := range s.FailedRefunds() {
 		if r.Event == event {
 			return ErrHasEndings
 		}

@@ -9,11 +9,12 @@ import (
 // event.
 func (s *State) Digest() uint64 {
 	h := digest(s.now, s.Charts.list, s.events, s.archive.events, &s.bundles.bundleTable, &s.checkouts.checkoutTable, &s.endings, &s.feed)
-	return s.disputes.Mix(mixVersion(h, s.version, s.removals))
+	h = s.disputes.Mix(mixVersion(h, s.version, s.removals))
+	return mixFailedRefunds(h, &s.failedRefunds.records)
 }
 
-// digest hashes what a State shares with a Frozen, except for the cluster version and the disputes. Events and tables keep their
-// own hashes up to date. An archived event is nil in events.
+// digest hashes what a State shares with a Frozen, except for the cluster version, the disputes and the failed refunds.
+// Events and tables keep their own hashes up to date. An archived event is nil in events.
 func digest(now int64, charts []*Chart, events []*inventory.Event, archived []*archivedEvent, bundles *bundleTable, checkouts *checkoutTable, endings *endingTable, f *feed) uint64 {
 	h := frame.Mix(uint64(now), uint64(len(events)))
 	for _, chart := range charts {

@@ -72,6 +72,9 @@ func (s *State) readGroupRecords(f *frame.Reader, kind frame.Kind) {
 	if f.Err == nil && kind == frameDisputes {
 		kind = s.disputes.Read(f, kind, s.gen)
 	}
+	if f.Err == nil && kind == frameFailedRefunds {
+		kind = s.readFailedRefunds(f)
+	}
 	if f.Err == nil && kind != frameTrailer {
 		f.Fail("a frame of kind %d where an event or the end was expected", kind)
 	}

@@ -40,6 +40,8 @@ type Frozen struct {
 	endings   endingTable
 	disputes  dispute.Table
 	feed      feed
+
+	failedRefunds failedRefundTable
 }
 
 // Freeze returns the state as it is now, for writing a snapshot. It copies only a pointer for each event and for each page of
@@ -58,6 +60,8 @@ func (s *State) Freeze() *Frozen {
 		endings:   table.Freeze(&s.endings),
 		disputes:  s.disputes.Freeze(),
 		feed:      s.feed.freeze(),
+
+		failedRefunds: table.Freeze(&s.failedRefunds.records),
 	}
 	if s.CopiesHistory() {
 		z.archive = s.archive.to
@@ -110,11 +114,12 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 	writeVersion(f, z.version)
 	writeRemovals(f, z.removals)
 	z.disputes.Write(f, frameDisputes)
+	writeFailedRefunds(f, &z.failedRefunds)
 
 	f.Begin(frameTrailer)
 	h := digest(z.now, z.charts, z.events, z.archived, &z.bundles, &z.checkouts, &z.endings, &z.feed)
 	h = mixVersion(h, z.version, z.removals)
-	f.U64(z.disputes.Mix(h))
+	f.U64(mixFailedRefunds(z.disputes.Mix(h), &z.failedRefunds))
 	f.End()
 	return f.Written(), f.Err
 }
@@ -156,6 +161,7 @@ const (
 	framePastEra       frame.Kind = 70 // one for each era of the feed that a restore has ended
 	frameRemovals      frame.Kind = 71 // only after a NoteRemoval
 	frameDisputes      frame.Kind = 65 // only if there are disputes
+	frameFailedRefunds frame.Kind = 66 // only if there are failed refunds
 	frameEvicted       frame.Kind = 72 // since version 8: the summary of an event, whose blocks follow
 )
 

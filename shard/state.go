@@ -42,6 +42,8 @@ type State struct {
 	feed      feed
 	changes   changeLog
 
+	failedRefunds failedRefunds
+
 	plans   map[[32]byte]*seating.Plan // by checksum; derived
 	scratch inventory.Scratch          // what searches keep for later searches; derived
 
@@ -68,6 +70,7 @@ func New() *State {
 		disputes:  dispute.New(),
 		office:    noOffice{},
 	}
+	s.failedRefunds.records.Due = never
 	s.initIndexes()
 	return s
 }

@@ -18,7 +18,7 @@ type Ledger struct {
 	Refunded    int64   `json:"refunded"` // including refunds that are pending or owed
 	ChargedBack int64   `json:"charged_back"`
 	Net         int64   `json:"net"`                  // Paid − Refunded − ChargedBack + Transferred
-	Owed        int64   `json:"owed"`                 // the part of Refunded that the shop or an earlier system has yet to pay out
+	Owed        int64   `json:"owed"`                 // the part of Refunded that staff, the shop or an earlier system have yet to pay out
 	Kept        int64   `json:"kept"`                 // the part of Net that was paid for cancelled tickets
 	ForResale   int64   `json:"for_resale,omitempty"` // the part of Net that is refunded once tickets are resold
 	Entries     []Entry `json:"entries"`              // the oldest first
@@ -91,6 +91,9 @@ type Entry struct {
 	Tax *tax.Breakdown `json:"tax,omitempty"`
 	// Refused marks a pending refund that has failed or that the provider keeps refusing. Staff must pay it another way.
 	Refused bool `json:"refused,omitempty"`
+	// FailedAt is set for a refund that the provider had made, and that has failed since, as when the bank returns it. The refund is
+	// Owed until it is paid out, or refunded again at the provider.
+	FailedAt time.Time `json:"failed_at,omitzero"`
 }
 
 // Type says what an entry does.
@@ -132,7 +135,7 @@ type State string
 // The states of entries.
 const (
 	Pending   State = "pending" // the provider has yet to capture or refund it
-	Owed      State = "owed"    // the shop or an earlier system has yet to pay the refund out
+	Owed      State = "owed"    // staff, the shop or an earlier system have yet to pay the refund out
 	Succeeded State = "succeeded"
 	Cancelled State = "cancelled" // the money has not moved, and will not; the totals leave it out
 )

@@ -53,6 +53,6 @@
 // payment up before the next poll. Package signed verifies Standard Webhooks signatures.
 //
 // Implement [Limited] and [NoticeLister] if the service limits the rate of calls, [PriceChecker] if it cannot charge every
-// amount, [DisputeLister] if it has chargebacks, [RefundWatcher] if a refund may fail after it was made, and [Lister] if it can
-// list its payments.
+// amount, [DisputeLister] if it has chargebacks, [RefundWatcher] or [RefundChecker] if a refund may fail after it was made, and
+// [Lister] if it can list its payments.
 package payment

@@ -106,6 +106,7 @@ type Notice struct {
 	// RefundFailed reports a failed refund, possibly long after it was reported as successful. It is nil for other
 	// webhooks. If it is set, Charge may be empty as long as Payment has the ID.
 	RefundFailed *RefundFailedError
+	FailedAt     time.Time // when that refund failed; zero: unknown
 }
 
 // Believer is a Provider that trusts its caller instead of verifying that a payment was made. Package transport therefore

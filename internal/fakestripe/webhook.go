@@ -268,3 +268,10 @@ func (q *sendings) Pop() any {
 	*q = old[:len(old)-1]
 	return s
 }
+
+// ForgetEvents empties the list of events, as Stripe does with those that are 30 days old.
+func (s *Server) ForgetEvents() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.events = nil
+}

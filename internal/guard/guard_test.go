@@ -248,6 +248,9 @@ func (able) Limits() payment.Limits         { panic("limits") }
 func (able) FailedRefunds(context.Context) ([]payment.FailedRefund, error) {
 	panic("refunds")
 }
+func (able) CheckRefunds(context.Context, string, []payment.FailedRefund) ([]payment.FailedRefund, error) {
+	panic("check")
+}
 func (able) SeeTo(context.Context, string, string) error { panic("refund") }
 func (able) Payments(context.Context, time.Time, string) ([]payment.Listed, string, error) {
 	panic("payments")
@@ -269,6 +272,9 @@ func TestAbilities(t *testing.T) {
 		}
 		if all, err := guarded.(payment.RefundWatcher).FailedRefunds(t.Context()); len(all) > 0 || (err != nil) != panics {
 			t.Errorf("%s: %v, %v", name, all, err)
+		}
+		if _, err := guarded.(payment.RefundChecker).CheckRefunds(t.Context(), "pi_1", nil); err == nil || errors.Is(err, errors.ErrUnsupported) == panics {
+			t.Errorf("%s: %v", name, err)
 		}
 		if err := guarded.(payment.RefundWatcher).SeeTo(t.Context(), "re_1", "x"); err == nil {
 			t.Errorf("%s saw to it", name)
@@ -309,7 +315,7 @@ func TestBeliever(t *testing.T) {
 // a given provider.
 func TestAllKindsOfProvider(t *testing.T) {
 	t.Parallel()
-	known := []string{"Believer", "DisputeLister", "Limited", "Lister", "NoticeLister", "Notifier", "PriceChecker", "Provider", "RefundWatcher"}
+	known := []string{"Believer", "DisputeLister", "Limited", "Lister", "NoticeLister", "Notifier", "PriceChecker", "Provider", "RefundChecker", "RefundWatcher"}
 	files, err := filepath.Glob("../../engine/payment/*.go")
 	if err != nil {
 		t.Fatal(err)

@@ -15,7 +15,7 @@ var (
 	_ payment.Limited       = (*provider)(nil)
 	_ payment.NoticeLister  = (*provider)(nil)
 	_ payment.DisputeLister = (*provider)(nil)
-	_ payment.RefundWatcher = (*provider)(nil)
+	_ payment.RefundChecker = (*provider)(nil)
 	_ payment.Lister        = (*provider)(nil)
 )
 
@@ -68,6 +68,14 @@ func (p *provider) FailedRefunds(ctx context.Context) ([]payment.FailedRefund, e
 		return nil, nil
 	}
 	return call(ctx, p, "FailedRefunds", func() ([]payment.FailedRefund, error) { return inner.FailedRefunds(ctx) })
+}
+
+func (p *provider) CheckRefunds(ctx context.Context, paymentID string, known []payment.FailedRefund) ([]payment.FailedRefund, error) {
+	inner, ok := p.inner.(payment.RefundChecker)
+	if !ok {
+		return nil, errors.ErrUnsupported
+	}
+	return call(ctx, p, "CheckRefunds", func() ([]payment.FailedRefund, error) { return inner.CheckRefunds(ctx, paymentID, known) })
 }
 
 func (p *provider) SeeTo(ctx context.Context, refund, how string) error {

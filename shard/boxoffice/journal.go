@@ -49,6 +49,7 @@ func (c *PayOut) apply(o *Office, now int64, out *shard.Result) {
 		for _, p := range c.Payouts {
 			p.At = now
 			o.Record(c.Event, p)
+			o.seats.SettleFailedRefunds(c.Event, &p)
 		}
 		out.Number = c.Booking
 		if len(c.Payouts) > 0 {
@@ -83,6 +84,9 @@ func (c *PayOut) refuse(o *Office, e *inventory.Event) error {
 			if overlaps(*earlier) {
 				return ErrBookingChanged
 			}
+		}
+		if o.seats.PaysReplacedRefund(c.Event, &payout) {
+			return ErrBookingChanged
 		}
 	}
 	return nil

@@ -277,6 +277,24 @@ func TestAmountsAddUpInEveryLanguage(t *testing.T) {
 	}
 }
 
+func TestBuyerLearnsOfAReturnedRefund(t *testing.T) {
+	n := openInn(t, 1, withFeeAndTax)
+	id, _ := n.sell(n.night(1, "A-1"), visa)
+	n.cancel(id, engine.CancelRequest{})
+	n.unread()
+
+	if err := n.stripe.SetRefund(n.stripe.Refunds(n.paymentID(id))[0].ID, "failed", "expired_or_canceled_card"); err != nil {
+		t.Fatal(err)
+	}
+	n.clock.Advance(10 * time.Minute)
+	returned := n.next(refundNews)
+	n.wantReceipt(returned, "Paid: €103.00, Still owed to you: −€103.00, Total: €0.00")
+	n.wantNone(returned, "has been refunded")
+
+	n.payOut(id)
+	n.wantNone(n.next(refundNews), "owed")
+}
+
 // Once a booking's mail is deferred for the day, the last message must not have tickets, since the next change ends them.
 func TestLastMessageOfTheDayHasNoTickets(t *testing.T) {
 	n := openInn(t, 1)

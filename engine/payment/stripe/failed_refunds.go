@@ -13,97 +13,102 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-const (
-	// maxFailed bounds FailedRefunds to the newest payments, because each needs a request.
-	maxFailed = 100
-	// maxSeenTo is the longest metadata value that Stripe accepts, in characters.
-	maxSeenTo = 500
-)
+// maxSeenTo is the longest metadata value that Stripe accepts, in characters.
+const maxSeenTo = 500
 
-var _ payment.RefundWatcher = (*Provider)(nil)
+var _ payment.RefundChecker = (*Provider)(nil)
 
-// FailedRefunds lists the failed refunds that staff still have to resolve. It finds them in Stripe's events, which Stripe keeps for 30
-// days. A restricted key needs permission to read events. A refund is resolved once staff have marked it with SeeTo, or have refunded the
-// amount again in Stripe's Dashboard.
-func (p *Provider) FailedRefunds(ctx context.Context) ([]payment.FailedRefund, error) {
+// FailedRefunds lists the failed refunds in Stripe's events, which Stripe keeps for 30 days. A restricted key needs permission to read
+// events. The list includes the refunds that are resolved, and those that were made in the Dashboard, which have no Call.
+func (p *Provider) FailedRefunds(ctx context.Context) (all []payment.FailedRefund, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
 	defer cancel()
-	failedAt, err := p.failures(ctx)
-	if err != nil {
-		return nil, err
-	}
-	var all []payment.FailedRefund
-	for id, failed := range failedAt {
-		current, refunds, err := p.retrieveWhole(ctx, id)
+	defer func() { slices.SortFunc(all, byFailure) }()
+	for e, err := range list(ctx, p.api(), "/v1/events", eventID, "type", string(stripego.EventTypeRefundFailed)) {
 		if err != nil {
-			return nil, err
+			return all, asError("list events", err)
 		}
-		all = append(all, unresolvedRefunds(&current, refunds, failed)...)
+		var r stripego.Refund
+		if e.Data == nil || json.Unmarshal(e.Data.Raw, &r) != nil || r.PaymentIntent == nil || wasOvertaken(&r) {
+			continue
+		}
+		all = append(all, payment.FailedRefund{
+			RefundFailedError: *failure(&r), PaymentID: r.PaymentIntent.ID, Charge: chargeOfRefund(&r), Call: r.Metadata[metaCall], At: time.Unix(e.Created, 0),
+		})
 	}
-	slices.SortFunc(all, func(a, b payment.FailedRefund) int {
-		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Refund, b.Refund))
-	})
 	return all, nil
 }
 
-// failures returns when refunds have failed, by the intent's id and then the refund's id.
-func (p *Provider) failures(ctx context.Context) (map[string]map[string]time.Time, error) {
-	failedAt := make(map[string]map[string]time.Time)
-	for e, err := range list(ctx, p.api(), "/v1/events", eventID, "type", string(stripego.EventTypeRefundFailed)) {
-		if err != nil {
-			return nil, asError("list events", err)
-		}
-		var r stripego.Refund
-		if e.Data == nil || json.Unmarshal(e.Data.Raw, &r) != nil {
-			continue
-		}
-		if r.PaymentIntent == nil || r.Metadata[metaCall] == "" {
-			continue // made in the Dashboard, or by another application
-		}
-		id := r.PaymentIntent.ID
-		if failedAt[id] == nil {
-			if len(failedAt) == maxFailed {
-				break
-			}
-			failedAt[id] = make(map[string]time.Time)
-		}
-		failedAt[id][r.ID] = time.Unix(e.Created, 0)
-	}
-	return failedAt, nil
+func byFailure(a, b payment.FailedRefund) int {
+	return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Refund, b.Refund))
 }
 
-// unresolvedRefunds returns the failed refunds that staff must still resolve. failed has their times by refund id.
-func unresolvedRefunds(current *payment.Payment, refunds []*stripego.Refund, failed map[string]time.Time) (all []payment.FailedRefund) {
-	firstFailure := time.Now()
+// chargeOfRefund returns "" for a refund that Usher has not made.
+func chargeOfRefund(r *stripego.Refund) string {
+	inCall, _, _ := strings.Cut(r.Metadata[metaCall], ":") // an older refund has only its call's key, which begins with the charge's
+	return cmp.Or(r.Metadata[metaCharge], inCall)
+}
+
+// CheckRefunds returns the failed refunds that Usher has made of an intent. One is replaced once staff have marked it with SeeTo, or
+// as far as they have refunded it again in Stripe's Dashboard.
+func (p *Provider) CheckRefunds(ctx context.Context, paymentID string, known []payment.FailedRefund) (all []payment.FailedRefund, _ error) {
+	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
+	defer cancel()
+	current, refunds, err := p.retrieveWhole(ctx, paymentID)
+	if err != nil {
+		return nil, err
+	}
 	for _, r := range refunds {
-		if at, ok := failed[r.ID]; ok && needsStaff(r) {
-			all = append(all, payment.FailedRefund{RefundFailedError: *failure(r), PaymentID: current.ID, Charge: current.Charge, Call: r.Metadata[metaCall], At: at})
-			if at.Before(firstFailure) {
-				firstFailure = at
-			}
+		if r.Metadata[metaCall] == "" || !hasFailed(r) || wasOvertaken(r) {
+			continue
+		}
+		failed := payment.FailedRefund{RefundFailedError: *failure(r), PaymentID: current.ID, Charge: current.Charge, Call: r.Metadata[metaCall], At: failedAt(r, known)}
+		if r.Metadata[metaSeenTo] != "" {
+			failed.Replaced = failed.Amount.Amount
+		}
+		all = append(all, failed)
+	}
+	slices.SortFunc(all, byFailure)
+	countReplacements(all, refunds)
+	return all, nil
+}
+
+// failedAt returns the earliest known time of a failure, or else when the refund was made. Only Stripe's events have the time.
+func failedAt(r *stripego.Refund, known []payment.FailedRefund) (at time.Time) {
+	for _, k := range known {
+		isEarlier := at.IsZero() || k.At.Before(at)
+		if k.Refund == r.ID && !k.At.IsZero() && isEarlier {
+			at = k.At
 		}
 	}
+	return cmp.Or(at, time.Unix(r.Created, 0))
+}
 
-	byHand := int64(0) // refunds made in the Dashboard since the first failure, which resolve the failures that they cover
+// countReplacements sets the Dashboard's refunds since the first unresolved failure against the failures, which are sorted by time.
+// They replace whole failures first, because staff usually refund one at a time.
+func countReplacements(failed []payment.FailedRefund, refunds []*stripego.Refund) {
+	first := slices.IndexFunc(failed, func(f payment.FailedRefund) bool { return f.Replaced == 0 })
+	if first < 0 {
+		return
+	}
+	byHand := int64(0)
 	for _, r := range refunds {
-		if r.Metadata[metaCall] == "" && !hasFailed(r) && r.Created >= firstFailure.Unix() {
+		if r.Metadata[metaCall] == "" && !hasFailed(r) && r.Created >= failed[first].At.Unix() {
 			byHand += fromStripe(r.Amount, r.Currency).Amount
 		}
 	}
-	return slices.DeleteFunc(all, func(f payment.FailedRefund) bool {
-		if f.Amount.Amount > byHand {
-			return false
-		}
-		byHand -= f.Amount.Amount
-		return true
-	})
-}
 
-func needsStaff(r *stripego.Refund) bool {
-	if wasOvertaken(r) {
-		return false
+	for _, onlyWhole := range []bool{true, false} {
+		for i := range failed {
+			missing := failed[i].Amount.Amount - failed[i].Replaced
+			if onlyWhole && missing > byHand {
+				continue
+			}
+			share := min(missing, byHand)
+			failed[i].Replaced += share
+			byHand -= share
+		}
 	}
-	return hasFailed(r) && r.Metadata[metaSeenTo] == ""
 }
 
 // SeeTo marks a failed refund as resolved, by storing the note how in its metadata at Stripe, as usher_seen_to.

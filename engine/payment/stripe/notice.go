@@ -48,6 +48,9 @@ func (p *Provider) ReadNotice(h http.Header, body []byte, now time.Time) (paymen
 		return payment.Notice{}, fmt.Errorf("%w: event %s: %w", payment.ErrBadNotice, e.ID, err)
 	}
 	n.ID = cmp.Or(n.ID, e.ID)
+	if n.RefundFailed != nil && e.Created > 0 {
+		n.FailedAt = time.Unix(e.Created, 0)
+	}
 	return n, nil
 }
 
@@ -189,10 +192,7 @@ func readRefund(raw json.RawMessage) (payment.Notice, error) {
 	if r.PaymentIntent == nil {
 		return payment.Notice{}, nil
 	}
-	n := payment.Notice{Charge: r.Metadata[metaCharge]}
-	if n.Charge == "" {
-		n.Charge, _, _ = strings.Cut(r.Metadata[metaCall], ":") // an older refund has only its call's key, which begins with the charge's
-	}
+	n := payment.Notice{Charge: chargeOfRefund(&r)}
 	if hasFailed(&r) && !wasOvertaken(&r) {
 		n.RefundFailed = failure(&r)
 		n.ID = r.ID + " failed"

@@ -141,10 +141,8 @@ func TestFailedRefundsAreListed(t *testing.T) {
 	c, id := captured(t, p, "pm_card_visa")
 	listed := func(want ...int64) (first string) {
 		t.Helper()
-		all, err := p.FailedRefunds(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
+		all := must(p.CheckRefunds(t.Context(), id, must(p.FailedRefunds(t.Context()))(t)))(t)
+		all = slices.DeleteFunc(all, func(f payment.FailedRefund) bool { return f.Replaced == f.Amount.Amount })
 		var amounts []int64
 		for _, f := range all {
 			if f.PaymentID != id || f.Charge != c.Key || f.Reason == "" || f.At.IsZero() {

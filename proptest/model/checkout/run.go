@@ -34,7 +34,7 @@ func Play(d property.Dice, steps int) (map[string]int, error) {
 	if err := x.finish(); err != nil {
 		return x.tally, fmt.Errorf("at the end: %w", err)
 	}
-	return x.tally, nil
+	return x.tally, x.failRefundsLate()
 }
 
 // Run simulates a small venue ("house") with its log, a provider that misbehaves, leaders that may crash, and buyers. Times are

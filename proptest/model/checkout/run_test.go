@@ -39,7 +39,7 @@ var reach = map[string]int{
 	"notice": 800, "notice of another sum": 3, "notice again": 100, "report lost": 60, "wrong amount": 40, "rejected": 80, "let go": 50, "declined, then paid": 30, "voided before it was": 150,
 	"dispute 1": 100, "dispute 2": 40, "dispute 3": 40,
 	"try again": 10, "of before": 150, "landed": 800, "released while paying": 30,
-	"refunds on their way": 100, "refunds failed": 30, "fate 7 of authorize": 30, "fate 7 of capture": 6, "fate 7 of refund": 6, "fate 7 of void": 30,
+	"refunds on their way": 100, "refunds failed": 30, "refunds failed late": 100, "fate 7 of authorize": 30, "fate 7 of capture": 6, "fate 7 of refund": 6, "fate 7 of void": 30,
 	"fate 1 of authorize": 30, "fate 2 of authorize": 30, "fate 3 of authorize": 30, "fate 4 of authorize": 30, "fate 5 of authorize": 30,
 	"fate 1 of capture": 6, "fate 2 of capture": 6, "fate 3 of capture": 6, "fate 4 of capture": 6, "fate 5 of capture": 6, "fate 6 of capture": 6,
 	"fate 1 of refund": 6, "fate 2 of refund": 6, "fate 3 of refund": 6, "fate 4 of refund": 6, "fate 5 of refund": 6, "fate 6 of refund": 6,

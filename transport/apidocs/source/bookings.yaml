@@ -210,8 +210,9 @@ tags:
 
     - **Seller.** This is the name of the key that made the sale or signed the buyer's token, unless staff state a `seller`. A refund
       has the method and the seller of the payment that it returns. The newest payment is refunded first. Buyers see no sellers.
-    - **Owed.** Usher cannot refund `external`, `cash`, `card` and imported payments. Their refunds are `owed` until you
-      [record the payout](#record-a-payout). List these bookings with `owed=true`. `refunded` includes what is owed or pending.
+    - **Owed.** Usher cannot refund `external`, `cash`, `card` and imported payments. Their refunds, and those that
+      [a bank returns](/docs/operations/payments#refunds), are `owed` until you [record the payout](#record-a-payout).
+      List these bookings with `owed=true`. `refunded` includes what is owed or pending.
       `refunds.succeeded` is what the buyer has received.
     - **Kept.** A cancellation can [keep money](#cancel-some-seats). No later cancellation refunds it, not even that of the event.
       Its entry becomes `cancelled` as far as you [refund it](#refund-kept-money), or a chargeback leaves less of its payment. A chargeback
@@ -1375,7 +1376,7 @@ components:
         payment_status:
           type: string
           enum: [authorized, captured, refunding, refunded, uncollected, elsewhere, disputed, charged_back]
-          description: 'The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. A `cash` or `card` payment is not `refunded` until the payout. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that the booking was imported or [confirmed](#confirm-a-hold): another system collected the payment and must handle any refund. `disputed` means that a [chargeback](/docs/operations/payments#chargebacks) is open, and `charged_back` that one was lost.'
+          description: 'The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. A `cash` or `card` payment, or one whose refund the bank has returned, is not `refunded` until the payout. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that the booking was imported or [confirmed](#confirm-a-hold): another system collected the payment and must handle any refund. `disputed` means that a [chargeback](/docs/operations/payments#chargebacks) is open, and `charged_back` that one was lost.'
         amount: {$ref: '#/components/schemas/Money', description: 'The total paid, including payments for moves and for seats that were later cancelled. Absent if no seat has a price.'}
         tax: {$ref: '#/components/schemas/TaxBreakdown', description: 'The tax in `amount`. `ledger.tax` is what refunds have left of it. Absent if no tax was charged.'}
         refunded: {$ref: '#/components/schemas/Money', description: 'What providers have refunded. If you collected the sale''s payment yourself, it is the total of your own refunds instead, paid out or not: see `owed`. Absent if it is 0.'}
@@ -1390,7 +1391,7 @@ components:
         version: {type: integer, format: int64, description: 'The event''s version after this change. Absent in reads.'}
         revision: {type: string, description: 'For [conditional changes](#conditional-changes). Only when a single booking is read.'}
         imported: {type: boolean, description: 'The booking was [imported](#import-bookings) from another system.'}
-        to_return: {$ref: '#/components/schemas/Money', description: 'What is [owed](#the-ledger) to the buyer and is not in `refunded`, such as the refunds of an imported booking. Absent if it is 0.'}
+        to_return: {$ref: '#/components/schemas/Money', description: 'What is [owed](#the-ledger) to the buyer and is not in `refunded`, such as a refund that the bank has returned, or the refunds of an imported booking. Absent if it is 0.'}
         disputes: {type: array, items: {$ref: '#/components/schemas/Dispute'}, description: 'The chargebacks of the booking''s payments, if any.'}
         warnings: {type: array, items: {$ref: '#/components/schemas/Warning'}, description: 'In the response to a cancellation or a move: the [rules](#changing-tickets) that it has overridden.'}
         order_reference: {type: string, description: 'Your shop''s order number.'}
@@ -1467,6 +1468,7 @@ components:
         payment_id: {type: string}
         seller: {type: string}
         voucher: {type: string, description: 'For the payment of the sale: the voucher that was used. A viewer gets `(hidden)`.'}
+        failed_at: {type: string, format: date-time, description: 'For a refund that the provider had made: when it failed after all, as when [the bank returns it](/docs/operations/payments#refunds).'}
         paid_out_at: {type: string, format: date-time, description: 'When a [payout](#record-a-payout) was recorded, or an operator [resolved the refund manually](/docs/operations/payments#resolve-a-payment-manually).'}
         paid_out_by: {type: string}
         paid_out_with: {type: string, enum: [cash, card], description: 'How the refund was paid out, if the payout says so. Otherwise it was by `method`.'}

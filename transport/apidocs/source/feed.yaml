@@ -15,7 +15,7 @@ tags:
     | `booking.refunded` | a refund was made, or is now `owed` by you; `refunded` is the total so far |
     | `booking.uncollected` | the capture failed, and the booking is cancelled |
     | `booking.disputed` | a [chargeback](/docs/operations/payments#chargebacks) has opened, has closed, or has replaced a refund. It may have cancelled the booking |
-    | `booking.changed` | its [order details](/docs/api/bookings#order-details) were updated or [erased](/docs/api/erasures), a payout was recorded, the provider keeps refusing a refund, its ledger was corrected, or tickets were reissued or got other types or labels |
+    | `booking.changed` | its [order details](/docs/api/bookings#order-details) were updated or [erased](/docs/api/erasures), a payout was recorded, the provider keeps refusing a refund, a bank has [returned one](/docs/operations/payments#refunds) or it was made again, its ledger was corrected, or tickets were reissued or got other types or labels |
     | `booking.imported` | it was imported from [another system](/docs/api/bookings#import-bookings). Webhooks skip this type [by default](/docs/reference/feed#imported-bookings) |
     | `booking.resale` | tickets were [listed for resale](/docs/api/waiting-list#offer-tickets-for-resale), or withdrawn from it |
     | `booking.assigned` | it has got [rooms](/docs/reference/series#room-types), other ones, or none; see `units` |

@@ -310,7 +310,7 @@ paths:
       x-right: govern
       summary: Resolve a payment manually
       description: |
-        Use this when the provider will never complete a refund and you have refunded the buyer some other way. Usher stops calling
+        Use this when a refund has failed, or the provider will never complete it, and you have refunded the buyer some other way. Usher stops calling
         the provider. No money or seats are affected, and the operation is idempotent.
       servers: *ops
       parameters:
@@ -644,11 +644,11 @@ components:
         items: {type: array, items: {$ref: '#/components/schemas/OpenPayment'}}
         next: &next {type: string, description: 'Pass this as `after` to get the next page. Absent on the last page.'}
         incomplete: {type: boolean, description: 'Present if items may be missing because a [group has halted](/docs/operations/troubleshooting#resume-a-halted-group).'}
-        failed_refunds: {type: array, items: {$ref: '#/components/schemas/FailedRefund'}, description: 'Refunds that failed after being issued. They are all on the first page.'}
+        failed_refunds: {type: array, items: {$ref: '#/components/schemas/FailedRefund'}, description: 'Refunds that failed after being issued, and are still owed. They are all on the first page.'}
         failed_refunds_problem: {type: string, description: Why `failed_refunds` may be incomplete.}
     FailedRefund:
       type: object
-      description: A refund that the bank has bounced. You must refund the buyer some other way.
+      description: 'A refund that the bank has returned. It is listed until you [pay it another way](/docs/operations/payments#refunds).'
       required: [checkout_id, event_id, hold_id, state, method, refund_id, amount, reason, failed_at]
       properties:
         checkout_id: *checkout_id
@@ -659,7 +659,7 @@ components:
         method: {type: string}
         payment_id: *payment_id
         refund_id: {type: string, description: The provider's refund id.}
-        amount: {$ref: '#/components/schemas/Money'}
+        amount: {$ref: '#/components/schemas/Money', description: What is still owed.}
         reason: {type: string, description: 'The reason given by the provider.'}
         failed_at: {type: string, format: date-time}
     EndedPayment:

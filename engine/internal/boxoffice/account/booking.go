@@ -89,6 +89,7 @@ type Payment struct {
 	Refused    bool  // the provider keeps refusing these refunds
 	Refundable int64 // neither refunded, kept, nor replaced by a chargeback
 	Disputes   []dispute.Record
+	Failed     []shard.FailedRefund // the refunds in Refunded that have failed since
 }
 
 type Record struct {

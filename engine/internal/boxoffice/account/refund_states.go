@@ -2,6 +2,7 @@ package account
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"time"
 
@@ -168,39 +169,80 @@ func (r *refunds) cancelKept(night int, amount int64) {
 	}
 }
 
-// payOut marks the refunds that a payout settles. method is the payment's method at the time, which staff may have corrected since.
-func (r *refunds) payOut(payout *shard.JournalEntry, method string) {
-	end := payout.From + payout.Amount
-	from := int64(0)
-	for i := 0; i < len(r.rows) && from < end; i++ {
-		if !r.rows[i].counts(ledger.Refund) {
-			continue
-		}
-		if r.rows[i].Amount > end-from { // a chargeback had lowered what was owed
-			r.split(i, end-from)
-		}
-		refund := &r.rows[i]
-		if payout.From <= from {
-			refund.State = ledger.Succeeded
-			refund.PaidOutAt = localtime.FromLog(payout.At)
-			refund.PaidOutBy = payout.By
-			refund.PaidOutWith = tenders[payout.Reason]
-			if method != refund.Method {
-				refund.PaidOutWith = cmp.Or(refund.PaidOutWith, method)
+// within yields the refunds in a range of offsets, after splitting those that cross its ends.
+func (r *refunds) within(start, amount int64) iter.Seq[*row] {
+	return func(yield func(*row) bool) {
+		end := start + amount
+		from := int64(0)
+		for i := 0; i < len(r.rows) && from < end; i++ {
+			if !r.rows[i].counts(ledger.Refund) {
+				continue
+			}
+			isInside := from >= start
+			boundary := start
+			if isInside {
+				boundary = end
+			}
+			if r.rows[i].Amount > boundary-from {
+				r.split(i, boundary-from)
+			}
+			from += r.rows[i].Amount
+			if isInside && !yield(&r.rows[i]) {
+				return
 			}
 		}
-		from += refund.Amount
 	}
 }
 
-// debt returns the payout that would settle the owed refunds. They are always the last, so they form one range of offsets.
-func (r *refunds) debt(payment uint32) shard.JournalEntry {
-	payout := shard.JournalEntry{Payment: payment, Kind: shard.JournalPayout}
-	for from, refund := range r.each {
-		if refund.State == ledger.Owed {
-			payout.From = from - payout.Amount
-			payout.Amount += refund.Amount
+// payOut marks the refunds that a payout settles. method is the payment's method at the time, which staff may have corrected since.
+func (r *refunds) payOut(payout *shard.JournalEntry, method string) {
+	for refund := range r.within(payout.From, payout.Amount) {
+		refund.State = ledger.Succeeded
+		refund.PaidOutAt = localtime.FromLog(payout.At)
+		refund.PaidOutBy = payout.By
+		refund.PaidOutWith = tenders[payout.Reason]
+		if method != refund.Method {
+			refund.PaidOutWith = cmp.Or(refund.PaidOutWith, method)
 		}
 	}
-	return payout
+}
+
+// fail marks the refunds that a failed refund of the provider was for. What staff have not settled is owed.
+func (r *refunds) fail(failed *shard.FailedRefund) {
+	for refund := range r.within(failed.From, failed.Amount) {
+		refund.FailedAt = localtime.FromLog(failed.FailedAt)
+	}
+	if failed.Unsettled() == 0 {
+		return
+	}
+	for refund := range r.within(failed.From+failed.PaidOut, failed.Unsettled()) {
+		refund.State = ledger.Owed
+	}
+}
+
+// notReceived returns how much of the checkout's refunds has failed, and has not reached the buyer in another way.
+func (r *refunds) notReceived() (sum int64) {
+	for _, refund := range r.each {
+		if !refund.FailedAt.IsZero() && refund.isOutstandingRefund() {
+			sum += refund.Amount
+		}
+	}
+	return sum
+}
+
+// debts returns the payouts that would settle the owed refunds: one for each range of offsets. Refunds by hand are owed from some
+// offset on, but failed refunds may lie between others.
+func (r *refunds) debts(payment uint32) (payouts []shard.JournalEntry) {
+	end := int64(-1) // of the last range
+	for from, refund := range r.each {
+		if refund.State != ledger.Owed {
+			continue
+		}
+		if from != end {
+			payouts = append(payouts, shard.JournalEntry{Payment: payment, Kind: shard.JournalPayout, From: from})
+		}
+		payouts[len(payouts)-1].Amount += refund.Amount
+		end = from + refund.Amount
+	}
+	return payouts
 }

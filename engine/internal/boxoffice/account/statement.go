@@ -18,7 +18,8 @@ type Statement struct {
 	Amount int64 // the sale plus the surcharges of later moves
 	// Refunded covers only the payments that were collected like the sale: by a shop, or by a provider.
 	Refunded int64
-	// ToReturn is what must still be paid out by hand for the payments that Refunded does not cover, including imported payments.
+	// ToReturn is what must still be paid out by hand and is not in Refunded: failed refunds, and the refunds of the payments that
+	// Refunded does not cover, including imported payments.
 	ToReturn int64
 	State    inventory.MoneyState // of all payments together
 
@@ -26,9 +27,10 @@ type Statement struct {
 	Disputes []dispute.Record
 }
 
-// Debt is what the shop, or the system that a booking was imported from, has yet to pay out of one payment's refunds.
+// Debt is a range of one payment's refunds that staff, the shop, or the system that a booking was imported from, have yet to pay out.
 type Debt struct {
 	Method string
+	Failed bool               // the provider had made the refunds
 	Payout shard.JournalEntry // the entry that settles it
 }
 
@@ -55,10 +57,10 @@ func (b *Booking) Statement() Statement {
 	}
 	k.Ledger.Balance = b.balanceOf(k.Ledger)
 
-	// The money does not count as returned while the counter still owes a refund in cash or by card. Other debts are ignored, because
-	// a shop's backend need not record its payouts.
-	counterOwes := slices.ContainsFunc(k.Debts, func(d Debt) bool { return IsTender(d.Method) })
-	if k.State == inventory.MoneyReturned && counterOwes {
+	// The money does not count as returned while staff still owe a failed refund, or one in cash or by card. Other debts are
+	// ignored, because a shop's backend need not record its payouts.
+	staffOwe := slices.ContainsFunc(k.Debts, func(d Debt) bool { return d.Failed || IsTender(d.Method) })
+	if k.State == inventory.MoneyReturned && staffOwe {
 		k.State = inventory.MoneyReturning
 	}
 	return k.Statement
@@ -262,22 +264,31 @@ func (k *books) addPayment(p *Payment) {
 			refundList.payOut(&record.JournalEntry, methodThen)
 		}
 	}
+	for i := range p.Failed {
+		refundList.fail(&p.Failed[i])
+	}
 
 	chargedBack := k.addDisputes(unjournaled, &refundList)
 	_, kept := k.Journaled(p)
 	refundList.limitKept(kept, p.Entry.Amount-chargedBack)
 	k.rows = append(k.rows, refundList.rows...)
 
-	debt := refundList.debt(p.Number)
-	if debt.Amount > 0 {
-		k.Debts = append(k.Debts, Debt{p.Entry.Method, debt})
-	}
+	k.addDebts(p, &refundList)
+}
+
+func (k *books) addDebts(p *Payment, refundList *refunds) {
 	// A shop that has collected the sale pays Refunded back, so that sum must not include what a provider has refunded.
 	isCollectedLikeSale := !p.imported() && p.ByShop == k.Sale().ByShop
-	if p.Spent && isCollectedLikeSale {
-		k.Refunded += refundList.returned
-	} else {
-		k.ToReturn += debt.Amount
+	isInRefunded := p.Spent && isCollectedLikeSale
+	if isInRefunded {
+		k.Refunded += refundList.returned - refundList.notReceived()
+	}
+	for _, payout := range refundList.debts(p.Number) {
+		debt := Debt{Method: p.Entry.Method, Failed: !p.byHand(), Payout: payout}
+		k.Debts = append(k.Debts, debt)
+		if debt.Failed || !isInRefunded {
+			k.ToReturn += payout.Amount
+		}
 	}
 }
 

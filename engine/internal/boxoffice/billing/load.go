@@ -122,6 +122,9 @@ func loadPayment(v txn.View, b *account.Booking, n uint32, bundle *shard.BundleI
 	for _, d := range state.Disputes().Of(dispute.Payment{Event: v.No, Booking: n}) {
 		payment.Disputes = append(payment.Disputes, *d)
 	}
+	for _, failed := range state.FailedRefundsOf(dispute.Payment{Event: v.No, Booking: n}) {
+		payment.Failed = append(payment.Failed, *failed)
+	}
 	checkout, _ := state.Checkout(record.Checkout)
 	payment.Refused = checkout.RefundRefused && !disputes.Withholds()
 

@@ -17,12 +17,12 @@ type Refunder uint8
 const (
 	ByProvider Refunder = iota
 	ByShop              // a shop's backend, which follows the feed and need not record its payouts
-	ByStaff             // at the counter, or in the system that a booking was imported from
+	ByStaff             // after a failed refund, at the counter, or in the system that a booking was imported from
 )
 
 func RefunderOf(v txn.View, n uint32) Refunder {
 	switch method, _, _ := bytes.Cut(v.Inventory().BookingPayment(n), []byte(":")); {
-	case v.Inventory().Booking(n).Money == inventory.MoneyElsewhere:
+	case v.Inventory().Booking(n).Money == inventory.MoneyElsewhere, v.Seats().HasFailedRefunds(v.No, n):
 		return ByStaff
 	case !v.Catalog.CollectedByShop(string(method)):
 		return ByProvider
@@ -41,7 +41,8 @@ func Owes(v txn.View, n uint32) bool {
 	undisputed := v.Seats().Disputes().Totals(dispute.Payment{Event: v.No, Booking: n}) == dispute.Totals{}
 	isRefundedOutside := record.Money.IsOutside() && refunds == record.Amount
 	hasAllRefunds := refunds == v.Seats().Refunded(record) || isRefundedOutside
-	if undisputed && refunds > 0 && hasAllRefunds {
+	isSimple := undisputed && !v.Seats().HasFailedRefunds(v.No, n)
+	if isSimple && refunds > 0 && hasAllRefunds {
 		return refunds > shard.JournalSum(journal, shard.JournalPayout)
 	}
 

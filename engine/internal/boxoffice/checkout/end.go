@@ -8,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/internal/saga"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -15,8 +16,8 @@ import (
 // EndRequest has the same fields as engine.EndPaymentRequest.
 type EndRequest struct{ CheckoutID, By, Reason string }
 
-// End lets an operator resolve a stuck payment without its provider: it ends an open checkout, and marks a refund that failed
-// late as handled. If the checkout's record is gone, the result's State is empty.
+// End lets an operator resolve a stuck payment without its provider: it ends an open checkout, and records a refund that failed
+// late as paid out. If the checkout's record is gone, the result's State is empty.
 func (s *Service) End(ctx context.Context, request EndRequest) (Payment, error) {
 	if err := cmp.Or(input.CheckText("by", request.By), input.CheckReason(request.Reason, inventory.MaxReasonLen)); err != nil {
 		return Payment{}, err
@@ -31,8 +32,10 @@ func (s *Service) End(ctx context.Context, request EndRequest) (Payment, error) 
 	if err != nil && !holdIsUnknown {
 		return ended, err
 	}
-	refund, refundErr := s.Refunds.end(ctx, &request)
+	refund, refundErr := s.Refunds.end(ctx, &request, charge, refunded)
 	switch {
+	case errors.Is(refundErr, shard.ErrMoneyWanted):
+		return Payment{}, fmt.Errorf("%w: %s", shard.ErrMoneyWanted, Withheld)
 	case refundErr != nil && holdIsUnknown:
 		return ended, refundErr
 	case refundErr != nil: // endOpen may already have changed the log
@@ -81,4 +84,48 @@ func (s *Service) endOpen(ctx context.Context, r *EndRequest, charge string, ref
 var remedyByState = map[shard.CheckoutState]string{
 	shard.CheckoutPaying: "the hold is being paid; release it, or wait until it ends",
 	shard.CheckoutBooked: "its seats are booked, and the payment will be captured; cancel the booking first",
+}
+
+// end records the failed refunds of a charge that begin at the offset from as paid out. ended is nil if the log has none.
+func (f *FailedRefunds) end(ctx context.Context, r *EndRequest, charge string, from int64) (ended *Payment, _ error) {
+	ref, hold, try, err := f.s.holdOfCharge(ctx, charge)
+	if err == nil {
+		err = f.s.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable)
+	}
+	if err != nil {
+		return nil, err
+	}
+	isNamed := func(s *storedRefund) bool {
+		isOfCharge := s.group == ref.Group && s.Event == ref.No && s.Hold == hold && s.Try == try
+		return isOfCharge && s.From == from
+	}
+	for _, refund := range f.stored(isNamed) {
+		res, err := f.s.Replicas.Commit(ctx, ref.Group, &shard.EndFailedRefund{Event: ref.No, Number: refund.number, By: r.By, Reason: r.Reason})
+		if err != nil {
+			return nil, err
+		}
+		if res.Changed() > 0 {
+			f.s.Logger.Warn("usher: checkout: an operator has resolved a failed refund", "event", ref.ID, "checkout", r.CheckoutID,
+				"method", refund.Method, "payment", refund.PaymentID, "refund", refund.ID, "by", r.By, "reason", r.Reason)
+		}
+		ended = new(refund.describePayment(ref))
+	}
+	f.markEnded(ctx, r, charge, from)
+	return ended, replicas.Applied(f.s.Replicas.AwaitWrites(ctx, ref.Group))
+}
+
+// markEnded tells the providers that a refund is resolved, so that a failure that the log does not have yet is never recorded as owed.
+// It goes on without a provider that does not respond, since that may be why the operator has ended the payment.
+func (f *FailedRefunds) markEnded(ctx context.Context, r *EndRequest, charge string, from int64) {
+	for _, method := range input.SortedKeys(f.watchers) {
+		listed, err := f.askForList(ctx, method)
+		for _, failed := range listed {
+			if step, _ := saga.ParseRefundKey(failed.Call); failed.Charge == charge && step == from {
+				err = errors.Join(err, f.markAtProvider(ctx, method, failed.Refund, r.By+": "+r.Reason))
+			}
+		}
+		if err != nil {
+			f.s.Logger.Warn("usher: checkout: a failed refund could not be marked as resolved at its payment provider", "err", err)
+		}
+	}
 }

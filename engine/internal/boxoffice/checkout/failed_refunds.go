@@ -1,34 +1,29 @@
 package checkout
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/turns"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/internal/saga"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/dispute"
-	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A refund can fail days after the provider accepted it. By then the checkout's record may be gone, so only the provider
-// remembers the refund. The leader of group 1 polls for these refunds for the whole cluster.
+// A refund can fail days after the provider has made it, when no driver follows its checkout any more. Provider webhooks and a poll
+// find these refunds, and write them to the log (failed_refunds_sync.go), where they stay owed until somebody has paid them.
 
-const (
-	failedEvery = 10 * time.Minute
-	// failedFresh is how long the providers' last response is used without asking again.
-	failedFresh = 10 * time.Second
-
-	failedTimeout = 5 * time.Second
-
-	refundFailedLate = "a refund failed after the provider had accepted it, and the buyer has not received the money"
-)
+// failedEvery is how often the leader of group 1 polls the providers for the whole cluster.
+const failedEvery = 10 * time.Minute
 
 // FailedRefund has the same fields as engine.FailedRefund.
 type FailedRefund struct {
@@ -38,20 +33,18 @@ type FailedRefund struct {
 	FailedAt         time.Time
 }
 
-// FailedRefunds asks the providers for refunds that failed late, and caches their last response.
+// FailedRefunds finds, lists and ends the refunds that have failed late.
 type FailedRefunds struct {
 	s        *Service
 	watchers map[string]payment.RefundWatcher // by method
 
-	queryLock chan struct{} // a lock with a timeout, held while the providers are asked
+	// settled has, by method, the ids of the listed refunds for which the last poll found nothing left to do. Only the poll uses it.
+	settled map[string]map[string]bool
 
-	mu         sync.Mutex    // not held while a provider is asked, since metrics need it
-	freshUntil time.Duration // by the jobs' clock
-	outdated   bool
-	found      []FailedRefund
-	err        error // of the providers that did not respond
-	alarmed    map[string]bool
-	lastCount  int
+	mu        sync.Mutex // not held while a provider is asked, since metrics need it
+	alarmed   map[string]bool
+	lastCount int
+	lastErr   error
 }
 
 // Watch starts the polling job. Its schedule does not depend on terms of leadership, so frequent elections neither starve it nor
@@ -62,30 +55,84 @@ func (f *FailedRefunds) Watch(r *jobs.Runner) {
 	}
 	r.Go(func() {
 		for r.Sleep(r.Context(), failedEvery) {
-			f.Poll(r.Context())
+			f.poll(r.Context())
 		}
 	})
 }
 
-func (f *FailedRefunds) Poll(ctx context.Context) {
+func (f *FailedRefunds) poll(ctx context.Context) {
 	if f.s.Replicas.Leader(1) == nil || f.s.Catalog.Ready() != nil {
-		f.count(0)
+		f.notePoll(0, nil)
 		return
 	}
-	found, err := f.list(ctx)
+	var err error
+	for _, method := range input.SortedKeys(f.watchers) {
+		err = errors.Join(err, f.pollProvider(ctx, method))
+	}
 	if err != nil && ctx.Err() == nil {
-		f.s.Logger.Warn("usher: checkout: a payment provider could not be asked for failed refunds", "err", err)
+		f.s.Logger.Warn("usher: checkout: a payment provider's failed refunds could not be recorded", "err", err)
 	}
-	for i := range found {
-		f.alarm(&found[i])
-	}
-	f.count(len(found))
+	f.notePoll(len(f.stored(isOwed)), err)
 }
 
-func (f *FailedRefunds) count(n int) {
+// pollProvider checks each payment with a failure that is new or still owed. Staff may have refunded such a payment again.
+func (f *FailedRefunds) pollProvider(ctx context.Context, method string) error {
+	listed, err := f.askForList(ctx, method)
+	due := make(map[string][]payment.FailedRefund) // by payment
+	for _, r := range f.stored(isOwed) {
+		if r.Method == method {
+			due[r.PaymentID] = nil
+		}
+	}
+	settled := make(map[string]bool)
+	for _, r := range listed {
+		if f.settled[method][r.Refund] {
+			settled[r.Refund] = true
+		} else {
+			due[r.PaymentID] = append(due[r.PaymentID], r)
+		}
+	}
+
+	for _, paymentID := range input.SortedKeys(due) {
+		found, syncErr := f.sync(ctx, method, paymentID, due[paymentID])
+		err = cmp.Or(err, syncErr)
+		for _, r := range due[paymentID] {
+			settled[r.Refund] = syncErr == nil && !found.inFlight && !found.unsettled
+		}
+	}
+	f.settled[method] = settled
+	return err
+}
+
+// askForList may return some refunds with an error.
+func (f *FailedRefunds) askForList(ctx context.Context, method string) (listed []payment.FailedRefund, err error) {
+	err = f.call(ctx, method, "notices", func(ctx context.Context) (err error) {
+		listed, err = f.watchers[method].FailedRefunds(ctx)
+		return err
+	})
+	return listed, err
+}
+
+// call makes one call to a provider, within its rate limits.
+func (f *FailedRefunds) call(ctx context.Context, method, endpoint string, do func(context.Context) error) error {
+	turn, err := f.s.awaitTurn(ctx, method, endpoint, turns.Background)
+	if err != nil {
+		return err
+	}
+	defer turn.End()
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	if err := do(ctx); err != nil {
+		return fmt.Errorf("usher: payment provider %s: %w", method, err)
+	}
+	return nil
+}
+
+func (f *FailedRefunds) notePoll(owed int, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.lastCount = n
+	f.lastCount = owed
+	f.lastErr = err
 }
 
 // last is 0 on nodes that do not poll.
@@ -95,128 +142,74 @@ func (f *FailedRefunds) last() float64 {
 	return float64(f.lastCount)
 }
 
-func (f *FailedRefunds) Recent(ctx context.Context) ([]FailedRefund, error) {
-	ctx, cancel := context.WithTimeout(ctx, failedTimeout)
-	defer cancel()
-	return f.list(ctx)
+// storedRefund is a copy of a failed refund in the log.
+type storedRefund struct {
+	shard.FailedRefund
+	group    int
+	number   uint32
+	owed     int64
+	disputed bool // the payment has an open dispute
 }
 
-// list asks the providers, unless their last response is fresh. If one fails, it returns the refunds of the others with the error.
-func (f *FailedRefunds) list(ctx context.Context) ([]FailedRefund, error) {
-	select {
-	case f.queryLock <- struct{}{}:
-		defer func() { <-f.queryLock }()
-	case <-ctx.Done():
-		return nil, fmt.Errorf("payment providers have not yet returned their failed refunds: %w", ctx.Err())
-	}
-	if found, err, fresh := f.cached(); fresh {
-		return found, err
-	}
-	var found []FailedRefund
-	var errs []error
-	for _, method := range input.SortedKeys(f.watchers) {
-		all, err := f.ofProvider(ctx, method)
-		if err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", method, err))
-		}
-		found = append(found, all...)
-	}
-	if ctx.Err() != nil {
-		f.invalidate() // some providers have not responded
-		return found, ctx.Err()
-	}
-	err := errors.Join(errs...)
-	f.cache(found, err)
-	return found, err
-}
+func isOwed(r *storedRefund) bool { return r.owed > 0 }
 
-// cached returns the last response. It clears outdated, so that an invalidation during the caller's query is not lost.
-func (f *FailedRefunds) cached() (found []FailedRefund, err error, fresh bool) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	fresh = !f.outdated && f.s.Jobs.Now() < f.freshUntil
-	f.outdated = false
-	return f.found, f.err, fresh
-}
-
-func (f *FailedRefunds) cache(found []FailedRefund, err error) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.freshUntil = f.s.Jobs.Now() + failedFresh
-	f.found = found
-	f.err = err
-}
-
-func (f *FailedRefunds) ofProvider(ctx context.Context, method string) (found []FailedRefund, err error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
-	turn, err := f.s.turns[method].Take(ctx, "notices", turns.Background)
-	if err != nil {
-		return nil, err
-	}
-	all, err := f.watchers[method].FailedRefunds(ctx)
-	turn.End()
-	for i := range all {
-		refund, late, convertErr := f.convert(ctx, method, &all[i])
-		if convertErr != nil {
-			return found, convertErr
-		}
-		if late {
-			found = append(found, refund)
-		}
-	}
-	return found, err
-}
-
-// convert reports late as false if the payment is not of this shop, or if its checkout is still open and retries the refund itself.
-func (f *FailedRefunds) convert(ctx context.Context, method string, reported *payment.FailedRefund) (out FailedRefund, late bool, err error) {
-	ref, hold, _, err := f.s.holdOfCharge(ctx, reported.Charge)
-	if errors.Is(err, inventory.ErrUnknownHold) {
-		return out, false, nil
-	} else if err != nil {
-		return out, false, err
-	}
-
-	checkout := &shard.CheckoutInfo{State: shard.CheckoutRefunded, Hold: hold, Method: method} // used if the checkout's record is gone
-	if _, known, err := f.s.findCharge(ctx, reported.Charge); err == nil {
-		checkout = known
-	} else if !errors.Is(err, inventory.ErrUnknownHold) {
-		return out, false, err
-	}
-	if checkout.Busy() {
-		return out, false, nil
-	}
-
-	out = FailedRefund{Payment: Describe(ref, checkout), RefundID: reported.Refund, Amount: &reported.Amount, Reason: reported.Reason, FailedAt: reported.At}
-	out.CheckoutID = reported.Charge
-	out.PaymentID = reported.PaymentID
-	if err := f.s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
-		for _, d := range st.Disputes().All() {
-			if d.Event == ref.No && d.PaymentID == reported.PaymentID && d.Status != dispute.Won {
-				out.Reason = reported.Reason + "; " + Withheld
+// stored returns the selected refunds of all groups, as this node has them. It leaves out a group that has halted.
+func (f *FailedRefunds) stored(selected func(*storedRefund) bool) (found []storedRefund) {
+	for group := 1; group < f.s.Replicas.Groups(); group++ {
+		_ = f.s.Replicas.Reader(group).View(func(st *shard.State) {
+			for n, r := range st.FailedRefunds() {
+				copied := storedRefund{FailedRefund: *r, group: group, number: n, owed: st.OwedFor(r), disputed: st.Disputes().Totals(r.Payment()).Open}
+				if selected(&copied) {
+					found = append(found, copied)
+				}
 			}
+		})
+	}
+	return found
+}
+
+// Owed lists the failed refunds that buyers are still owed, the oldest first. The caller has caught up with all groups. An error says
+// why the list may be incomplete.
+func (f *FailedRefunds) Owed(ctx context.Context) (owed []FailedRefund, _ error) {
+	if !f.s.Replicas.Supports(shard.FailedRefundsVersion) {
+		return nil, errors.New("they are listed once all nodes are upgraded")
+	}
+	listed := f.stored(isOwed)
+	slices.SortStableFunc(listed, func(a, b storedRefund) int { return cmp.Compare(a.FailedAt, b.FailedAt) })
+	for i := range listed {
+		refund, err := f.describe(ctx, &listed[i])
+		if err != nil {
+			return owed, err
 		}
-	}); err != nil {
-		return out, false, err
+		owed = append(owed, refund)
 	}
 
-	// The amount that was refunded before tells a payment's partial refunds apart.
-	if step, ok := saga.ParseRefundKey(reported.Call); ok {
-		const tryInCharge = 0 // the charge already names the attempt
-		out.CheckoutID = checkoutID(reported.Charge, tryInCharge, step)
-	}
-	return out, true, nil
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return owed, f.lastErr
 }
 
-func (f *FailedRefunds) alarm(r *FailedRefund) {
-	if !f.isFirstAlarm(r.RefundID) {
-		return
+func (f *FailedRefunds) describe(ctx context.Context, r *storedRefund) (FailedRefund, error) {
+	ref, err := f.s.Catalog.ByNumber(ctx, r.group, r.Event)
+	if err != nil {
+		return FailedRefund{}, err
 	}
-	f.s.Alarms.Inc()
-	f.s.Logger.Error("usher: checkout: "+refundFailedLate, "event", r.EventID, "hold", r.HoldID, "booking", r.BookingID, "method", r.Method,
-		"payment", r.PaymentID, "refund", r.RefundID, "amount", r.Amount.String(), "reason", r.Reason)
+	out := FailedRefund{
+		Payment: r.describePayment(ref), RefundID: r.ID, Reason: r.Reason, Amount: billing.Money(r.owed, r.Currency), FailedAt: localtime.FromLog(r.FailedAt),
+	}
+	if r.disputed {
+		out.Reason += "; " + Withheld
+	}
+	return out, nil
 }
 
+func (r *storedRefund) describePayment(ref *catalog.Event) Payment {
+	return Describe(ref, &shard.CheckoutInfo{
+		State: shard.CheckoutRefunded, Hold: r.Hold, Try: r.Try, Booking: r.Shown, Returned: r.From, Method: r.Method, Payment: r.PaymentID,
+	})
+}
+
+// isFirstAlarm is for a failure that the log does not store, of which a provider may send several webhooks.
 func (f *FailedRefunds) isFirstAlarm(refund string) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -228,39 +221,4 @@ func (f *FailedRefunds) isFirstAlarm(refund string) bool {
 	}
 	f.alarmed[refund] = true
 	return true
-}
-
-func (f *FailedRefunds) invalidate() {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.outdated = true
-}
-
-// end marks a checkout's failed refunds as resolved. The provider stores that mark. seen is nil if there are none.
-func (f *FailedRefunds) end(ctx context.Context, r *EndRequest) (seen *Payment, err error) {
-	if len(f.watchers) == 0 {
-		return nil, nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
-	f.invalidate()
-	found, err := f.list(ctx)
-	// Go on without a provider that does not respond. A refund that is missed stays listed, so the operator can try again.
-	if err != nil {
-		f.s.Logger.Warn("usher: checkout: a payment provider could not be asked for failed refunds", "err", err)
-	}
-	for i := range found {
-		refund := &found[i]
-		if refund.CheckoutID != r.CheckoutID {
-			continue
-		}
-		if err := f.watchers[refund.Method].SeeTo(ctx, refund.RefundID, r.By+": "+r.Reason); err != nil {
-			return nil, fmt.Errorf("usher: payment provider %s: %w", refund.Method, err)
-		}
-		f.invalidate()
-		f.s.Logger.Warn("usher: checkout: an operator has resolved a failed refund", "event", refund.EventID, "checkout", refund.CheckoutID,
-			"method", refund.Method, "payment", refund.PaymentID, "refund", refund.RefundID, "by", r.By, "reason", r.Reason)
-		seen = &refund.Payment
-	}
-	return seen, nil
 }

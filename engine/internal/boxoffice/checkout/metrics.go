@@ -60,7 +60,7 @@ func (s *Service) Register(add func(...prometheus.Collector) error) error {
 		return float64(n)
 	})
 	failedRefunds := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Namespace: "usher", Name: "refunds_failed", Help: "Refunds that failed after they were issued; the buyers must be refunded some other way. Only the leader of group 1 counts them, up to 10 minutes late.",
+		Namespace: "usher", Name: "refunds_failed", Help: "Refunds that failed after they were issued, and that buyers are still owed. Only the leader of group 1 counts them, up to 10 minutes late.",
 	}, s.Refunds.last)
 	m.disputes = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Namespace: "usher", Name: "disputes_total", Help: "Chargebacks that this node has recorded, by their new status: open, won or lost.",

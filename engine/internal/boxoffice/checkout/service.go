@@ -82,7 +82,7 @@ func New(cfg Config) *Service {
 		turns:     make(map[string]*turns.Turns),
 		pending:   make(map[string]*pendingPayments),
 	}
-	s.Refunds = &FailedRefunds{s: s, watchers: make(map[string]payment.RefundWatcher), queryLock: make(chan struct{}, 1)}
+	s.Refunds = &FailedRefunds{s: s, watchers: make(map[string]payment.RefundWatcher), settled: make(map[string]map[string]bool)}
 
 	for method, p := range cfg.Providers {
 		if watcher, ok := p.(payment.RefundWatcher); ok {

@@ -39,6 +39,11 @@ func (s *Service) HandleWebhook(ctx context.Context, method string, header http.
 	if notice.RefundFailed != nil {
 		return s.handleRefundFailure(ctx, method, provider, &notice)
 	}
+	if notice.Payment.Refunded > 0 {
+		if err := s.Refunds.syncIfOwed(ctx, method, notice.Payment.ID); err != nil {
+			return WebhookResult{Known: true}, err
+		}
+	}
 
 	return s.handlePaymentChange(ctx, method, provider, notice)
 }
@@ -150,14 +155,16 @@ func (s *Service) handleRefundFailure(ctx context.Context, method string, p paym
 			return WebhookResult{}, err
 		}
 	}
-	failed := payment.FailedRefund{RefundFailedError: *notice.RefundFailed, PaymentID: notice.Payment.ID, Charge: charge, At: s.Wall()}
-	refund, late, err := s.Refunds.convert(ctx, method, &failed)
+	if charge == "" {
+		return WebhookResult{}, nil
+	}
+
+	failed := payment.FailedRefund{RefundFailedError: *notice.RefundFailed, PaymentID: notice.Payment.ID, Charge: charge, At: notice.FailedAt}
+	found, err := s.Refunds.sync(ctx, method, failed.PaymentID, []payment.FailedRefund{failed})
 	switch {
 	case err != nil:
 		return WebhookResult{}, err
-	case late: // the checkout is complete, so nothing will retry the refund
-		s.Refunds.alarm(&refund)
-		s.Refunds.invalidate()
+	case found.late && !found.inFlight:
 		return WebhookResult{Known: true}, nil
 	}
 	ref, checkout, err := s.checkoutOf(ctx, method, charge)

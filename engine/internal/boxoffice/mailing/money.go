@@ -89,7 +89,7 @@ func (b *booking) wasRefundedSinceMessage() bool {
 	}
 	return slices.ContainsFunc(b.ledger.Entries, func(e ledger.Entry) bool {
 		wasWaived := e.Reason == ledger.Waived && e.At.UnixMilli() > since
-		return wasWaived || e.PaidOutAt.UnixMilli() > since
+		return wasWaived || max(e.PaidOutAt.UnixMilli(), e.FailedAt.UnixMilli()) > since
 	})
 }
 
