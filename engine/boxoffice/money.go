@@ -34,7 +34,7 @@ type PayoutRequest struct {
 	IdempotencyKey string
 }
 
-// PayOut marks the refunds that the shop or an earlier system owes a buyer as paid. It moves no money. Without Amount it is not an error
+// PayOut marks the refunds that a buyer is owed as paid: see ledger.Owed. It moves no money. Without Amount it is not an error
 // if nothing is owed. Errors: engine.ErrBookingChanged if another amount is owed, engine.ErrUnknownBooking, *engine.InvalidError,
 // idempotency errors, and consensus errors.
 func (o *Office) PayOut(ctx context.Context, r PayoutRequest) (engine.Booking, error) {
@@ -56,10 +56,14 @@ func (o *Office) PayOut(ctx context.Context, r PayoutRequest) (engine.Booking, e
 		Event: ref, Key: e.IdempotencyKey(ctx, "payout", r.IdempotencyKey), Fields: fields, Optimistic: true,
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			cmd := &shardoffice.PayOut{Event: ref.No, Booking: n, Key: key}
-			return cmd, withMoney(ctx, ref, n, func(_ txn.View, b *account.Booking) (err error) {
+			err := withMoney(ctx, ref, n, func(_ txn.View, b *account.Booking) (err error) {
 				cmd.Payouts, err = b.PlanPayout(r.Method, r.Amount, by, tender)
 				return err
 			})
+			if ref.Replicas.Supports(shard.FailedRefundsVersion) {
+				cmd.Compact()
+			}
+			return cmd, err
 		},
 		ReadBack: e.BookingAfter(ctx, n),
 	})

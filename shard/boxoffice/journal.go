@@ -12,20 +12,56 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// PayOut records that refunds of a booking were paid out by the shop, or by the system that it was imported from. Only the
-// caller knows which payment methods these are, so it works out the entries.
+// PayOut records that refunds of a booking were paid out without a provider. Only the caller knows which payment methods have
+// none, so it works out what is owed.
 type PayOut struct {
 	Event, Booking uint32
 	Payouts        []shard.JournalEntry // their At is ignored
 	Key            inventory.Key
+
+	// From shard.FailedRefundsVersion on, these replace Payouts, which repeat the name and so may exceed MaxCommand.
+	By     string
+	With   shard.RefundReason
+	Ranges []PaidRange
+}
+
+// PaidRange has the fields of a shard.JournalPayout that differ within a PayOut.
+type PaidRange struct {
+	Payment      uint32
+	From, Amount int64
+}
+
+// maxPaidRanges leaves room for payments with several ranges, which failed refunds can cause.
+const maxPaidRanges = 2 * maxPaidChanges
+
+// Compact moves Payouts, which must agree in By and Reason, to Ranges.
+func (c *PayOut) Compact() {
+	for _, p := range c.Payouts {
+		c.By = p.By
+		c.With = p.Reason
+		c.Ranges = append(c.Ranges, PaidRange{Payment: p.Payment, From: p.From, Amount: p.Amount})
+	}
+	c.Payouts = nil
+}
+
+func (c *PayOut) entries() []shard.JournalEntry {
+	all := slices.Clone(c.Payouts)
+	for _, r := range c.Ranges {
+		all = append(all, shard.JournalEntry{Payment: r.Payment, Kind: shard.JournalPayout, Reason: c.With, From: r.From, Amount: r.Amount, By: c.By})
+	}
+	return all
 }
 
 var (
 	opPayOut       = opcode.Define[PayOut](opcode.Op{Number: 90, Since: shard.TicketsVersion, Office: true})
 	opPayOutTender = opcode.Define[PayOut](opcode.Op{Number: 195, Since: shard.ConsoleVersion, Office: true})
+	opPayOutRanges = opcode.Define[PayOut](opcode.Op{Number: 196, Since: shard.FailedRefundsVersion, Office: true})
 )
 
 func (c *PayOut) Op() *opcode.Op {
+	if len(c.Ranges) > 0 || c.By != "" || c.With != 0 {
+		return opPayOutRanges
+	}
 	if slices.ContainsFunc(c.Payouts, func(e shard.JournalEntry) bool { return e.NamesTender() }) {
 		return opPayOutTender
 	}
@@ -38,31 +74,40 @@ func (c *PayOut) Fields(f *fields.Fields) {
 	f.U32(&c.Booking)
 	fields.List(f, &c.Payouts, maxPaidChanges, func(f *fields.Fields, e *shard.JournalEntry) { e.Fields(f) })
 	key(f, &c.Key)
+	f.Text(&c.By, shard.MaxJournalName)
+	fields.Enum(f, &c.With, shard.TenderCard)
+	fields.List(f, &c.Ranges, maxPaidRanges, func(f *fields.Fields, r *PaidRange) {
+		f.U32(&r.Payment)
+		f.I64(&r.From)
+		f.I64(&r.Amount)
+	})
 }
 
-// apply records all of the payouts, or none. The error is ErrBookingChanged if one of their refunds was paid out before.
+// apply records all of the payouts, or none. The error is ErrBookingChanged if one of their refunds was paid out
+// before, or was refunded again at the provider.
 func (c *PayOut) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
-		if out.Err = c.refuse(o, e); out.Err != nil {
+		payouts := c.entries()
+		if out.Err = c.refuse(o, e, payouts); out.Err != nil {
 			return
 		}
-		for _, p := range c.Payouts {
+		for _, p := range payouts {
 			p.At = now
 			o.Record(c.Event, p)
 			o.seats.SettleFailedRefunds(c.Event, &p)
 		}
 		out.Number = c.Booking
-		if len(c.Payouts) > 0 {
+		if len(payouts) > 0 {
 			o.seats.NoteChange(now, c.Event, c.Booking, inventory.ChangeDetails)
 		}
 	})
 }
 
-func (c *PayOut) refuse(o *Office, e *inventory.Event) error {
+func (c *PayOut) refuse(o *Office, e *inventory.Event, payouts []shard.JournalEntry) error {
 	if !o.seats.BookingIsShown(c.Event, c.Booking) {
 		return inventory.ErrUnknownBooking
 	}
-	for i, payout := range c.Payouts {
+	for i, payout := range payouts {
 		isPayout := payout.Valid() && payout.Kind == shard.JournalPayout
 		if !isPayout || !o.isPaymentOf(c.Event, c.Booking, payout.Payment) {
 			return inventory.ErrBadRequest
@@ -77,7 +122,7 @@ func (c *PayOut) refuse(o *Office, e *inventory.Event) error {
 			paysOutSamePayment := other.Kind == shard.JournalPayout && other.Payment == payout.Payment
 			return paysOutSamePayment && other.From < payout.From+payout.Amount && payout.From < other.From+other.Amount
 		}
-		if slices.ContainsFunc(c.Payouts[:i], overlaps) {
+		if slices.ContainsFunc(payouts[:i], overlaps) {
 			return inventory.ErrBadRequest
 		}
 		for earlier := range o.Journal(c.Event, payout.Payment) {

@@ -3,11 +3,13 @@ package boxoffice
 import (
 	"encoding/hex"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
 )
 
 // TestRecordsOfTaxDoNotChange pins the bytes that snapshots and digests have.
@@ -57,4 +59,21 @@ func TestTaxIsJournaledWhenItsMoneyMoves(t *testing.T) {
 	wantJournal(cancelled)
 	sell(2)
 	wantJournal(cancelled, &JournalRecord{JournalEntry: entry, Resold: 2})
+}
+
+// TestLargestPayoutFits: a booking with as many payments as it can have is paid out in one command, by a person with the longest name.
+func TestLargestPayoutFits(t *testing.T) {
+	c := &PayOut{Event: 1 << 16, Booking: 1 << 20, Key: inventory.Key{Hash: [16]byte{1}, Print: [32]byte{31: 1}}}
+	for i := range uint32(maxPaidChanges + 2) {
+		c.Payouts = append(c.Payouts, shard.JournalEntry{
+			Payment: 1<<20 + i, Kind: shard.JournalPayout, Reason: shard.TenderCard, From: 10_000_00, Amount: 10_000_00, By: strings.Repeat("x", shard.MaxJournalName),
+		})
+	}
+	want := c.Payouts
+	c.Compact()
+	data := fields.Append(nil, c)
+	var read PayOut
+	if err := fields.Read(data, &read); err != nil || len(data) > MaxCommand || !slices.Equal(read.entries(), want) {
+		t.Errorf("%d bytes, which read as %d payouts: %v", len(data), len(read.entries()), err)
+	}
 }
