@@ -4,14 +4,15 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
+	"strconv"
 	"time"
 )
 
 // dispute is guarded by Server.mu.
 type dispute struct {
-	status string
-	amount int64
-	dueBy  int64 // unix seconds
+	status         string
+	amount         int64
+	dueBy, created int64 // unix seconds
 }
 
 // SetDispute opens or changes a captured intent's dispute. As at Stripe, a chargeback makes pending refunds fail.
@@ -30,7 +31,7 @@ func (s *Server) setDispute(pi *intent, status string, amount int64) {
 	kind := "charge.dispute.updated"
 	if pi.dispute == nil {
 		kind = "charge.dispute.created"
-		pi.dispute = &dispute{dueBy: time.Now().AddDate(0, 0, 7).Unix()}
+		pi.dispute = &dispute{dueBy: time.Now().AddDate(0, 0, 7).Unix(), created: time.Now().Unix()}
 	} else if status == "won" || status == "lost" {
 		kind = "charge.dispute.closed"
 	}
@@ -73,9 +74,10 @@ func (pi *intent) disputeObject(intent any) map[string]any {
 func (s *Server) listDisputes(query url.Values) response {
 	data := []any{}
 	wanted := query.Get("payment_intent")
+	since, _ := strconv.ParseInt(query.Get("created[gte]"), 10, 64)
 	for _, pi := range slices.Backward(s.order) {
 		isWanted := wanted == "" || wanted == pi.id
-		if pi.dispute == nil || !isWanted {
+		if pi.dispute == nil || !isWanted || pi.dispute.created < since {
 			continue
 		}
 		var intent any = pi.id

@@ -14,6 +14,9 @@ func (s *Server) Backdate(d time.Duration) {
 	defer s.mu.Unlock()
 	for _, pi := range s.order {
 		pi.created -= int64(d.Seconds())
+		if pi.dispute != nil {
+			pi.dispute.created -= int64(d.Seconds())
+		}
 		for _, r := range pi.refunds {
 			r.created -= int64(d.Seconds())
 		}

@@ -98,3 +98,19 @@ func TestUndecidedDisputeIsOpen(t *testing.T) {
 		}
 	}
 }
+
+// TestOldDisputeIsStillPolled: an appeal can outlast the list of recent disputes, and the refund waits for its outcome.
+func TestOldDisputeIsStillPolled(t *testing.T) {
+	t.Parallel()
+	s := openRedirectShop(t, false, fakestripe.Config{})
+	b := s.sellByCard("A-1")
+	noError(t, s.fake.SetDispute(b.PaymentID, "appeal_under_review", 5000))
+	s.advance(time.Hour)
+	cancelSeats(t, s.e, b)
+	wantMoney(t, s.e, b, engine.PaymentDisputed, 0)
+
+	s.fake.Backdate(200 * 24 * time.Hour)
+	noError(t, s.fake.SetDispute(b.PaymentID, "won", 5000))
+	s.advance(time.Hour)
+	wantMoney(t, s.e, b, engine.PaymentRefunded, 5000)
+}

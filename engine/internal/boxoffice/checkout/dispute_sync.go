@@ -27,19 +27,44 @@ const (
 
 // WatchDisputes starts the job that finds the disputes whose webhooks were lost.
 func (s *Service) WatchDisputes(r *jobs.Runner) {
-	const allPayments, unknownCharge = "", ""
 	r.Go(func() {
 		for ctx := r.Context(); r.Sleep(ctx, disputesEvery); {
 			if s.Replicas.Leader(1) == nil || s.Catalog.Ready() != nil {
 				continue
 			}
 			for _, method := range input.SortedKeys(s.Providers) {
-				if _, err := s.syncDisputes(ctx, method, allPayments, unknownCharge); err != nil && ctx.Err() == nil {
+				if err := s.pollDisputes(ctx, method); err != nil && ctx.Err() == nil {
 					s.Logger.Warn("usher: checkout: a payment provider's disputes could not be recorded", "method", method, "err", err)
 				}
 			}
 		}
 	})
+}
+
+// pollDisputes asks for a provider's recent disputes, and then for each that is still open, because an appeal can outlast that list.
+func (s *Service) pollDisputes(ctx context.Context, method string) error {
+	const allPayments, unknownCharge = "", ""
+	_, err := s.syncDisputes(ctx, method, allPayments, unknownCharge)
+	for _, paymentID := range input.SortedKeys(s.paymentsInDispute(method)) {
+		_, failed := s.syncDisputes(ctx, method, paymentID, unknownCharge)
+		err = cmp.Or(err, failed)
+	}
+	return err
+}
+
+// paymentsInDispute returns the provider's ids of the payments with an open dispute. It leaves out a group that has halted.
+func (s *Service) paymentsInDispute(method string) map[string]bool {
+	open := make(map[string]bool)
+	for group := 1; group < s.Replicas.Groups(); group++ {
+		_ = s.Replicas.Reader(group).View(func(st *shard.State) {
+			for _, d := range st.Disputes().All() {
+				if d.Status == dispute.Open && d.Method == method && d.PaymentID != "" {
+					open[d.PaymentID] = true
+				}
+			}
+		})
+	}
+	return open
 }
 
 // syncDisputes records what is new about the disputes of a payment, or of all payments if paymentID is empty. charge may be
