@@ -66,7 +66,7 @@ func (w *world) level() client.Level { return must(w.usher.Stock(w.t.Context(), 
 // expire waits until no unit is held.
 func (w *world) expire() {
 	await(w.t, func() error {
-		if level := w.level(); level.Held > 0 {
+		if level := w.level(); *level.Held > 0 {
 			return fmt.Errorf("no hold expires: %+v", level)
 		}
 		return nil
@@ -149,7 +149,7 @@ func (w *world) audit(want map[string]int) error {
 			fault("%s %s", id, paidWithoutGoods)
 		}
 	}
-	if level := w.level(); level.Held != 0 || level.Sold != int64(len(bookings)) {
+	if level := w.level(); *level.Held != 0 || *level.Sold != int64(len(bookings)) {
 		fault("%d bookings have left the level %+v", len(bookings), level)
 	}
 
