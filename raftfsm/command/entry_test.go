@@ -257,6 +257,11 @@ func everyCommand() []Envelope {
 			Key: [16]byte{1}, Caller: 2, At: 3, Open: []uint64{4, 5}, Uncertain: true, Applied: true, Reason: []byte("taken"), Subject: 6, Superseded: true, Placement: [16]byte{7},
 		}},
 		{Cmd: &directory.WithdrawEvent{EventID: "a:1", Placement: [16]byte{1}}},
+		{Cmd: &shard.RecordFailedRefund{
+			Event: 1, Booking: 2, Hold: 3, Try: 4, From: 5, Amount: 7, Replaced: 6, Currency: [3]byte{'E', 'U', 'R'}, FailedAt: 8,
+			ID: "re_1", Method: "stripe", PaymentID: "pi_1", Reason: "declined",
+		}},
+		{Cmd: &shard.EndFailedRefund{Event: 1, Number: 2, By: "ann", Reason: "cash"}},
 	}
 }
 

@@ -45,6 +45,7 @@ var encodings = []struct {
 	{&ChangeVouchers{Event: 1, IfVersion: 2, Limit: 3, List: []Voucher{{Code: "A", InSettings: true, Withdrawn: true, Uses: 4, Percent: 5, Amount: 6, Currency: [3]byte{'E', 'U', 'R'}}}, Key: inventory.Key{Hash: [16]byte{7}}}, "010203010a0000000141010104050c45555207"},
 	{&PayOut{Event: 1, Booking: 2, Payouts: []shard.JournalEntry{{Payment: 2, Kind: shard.JournalPayout, Reason: shard.TenderCash, Amount: 4, From: 5, By: "a"}}, Key: inventory.Key{Hash: [16]byte{6}}}, "01020102030408000a016106"},
 	{&PayOut{Event: 1, Booking: 2, Payouts: []shard.JournalEntry{{Payment: 2, Kind: shard.JournalPayout, Amount: 4, From: 5, By: "a"}}, Key: inventory.Key{Hash: [16]byte{6}}}, "01020102030008000a016106"},
+	{&PayOut{Event: 1, Booking: 2, By: "a", With: shard.TenderCash, Ranges: []PaidRange{{Payment: 2, From: 5, Amount: 4}}}, "010200" + strings.Repeat("00", 48) + "016104" + "01020a08"},
 	{&CorrectLedger{Event: 1, Booking: 2, Entries: []shard.JournalEntry{{Payment: 2, Kind: shard.JournalRefund, Reason: shard.RefundOfKept, Amount: 4, From: 5, By: "a"}}, Key: inventory.Key{Hash: [16]byte{6}}}, "01020102010608000a016106"},
 	{&NoteMail{Event: 1, Booking: 2, Mail: Mail{Kind: 3, Content: MailContent{4, 5, 6, 7}, Reply: 8}}, "0102030405060708"},
 	{&SettleResales{Event: 1, Buyer: 2}, "0102"},
