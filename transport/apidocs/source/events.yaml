@@ -1125,7 +1125,7 @@ components:
         payment provider.
       required: [max_active, new_per_minute]
       properties:
-        max_active: {type: integer, format: int64, minimum: 1, maximum: 10000000, description: 'The maximum number of buyers who are admitted and have not finished. Guests who were admitted to an idle room [above the share of their network](/docs/reference/waiting-room#deferred-tickets) do not count, up to half as many again.'}
+        max_active: {type: integer, format: int64, minimum: 1, maximum: 10000000, description: 'The maximum number of buyers who are admitted and have not finished. Each [line of a channel](/docs/reference/waiting-room#lines-of-channels) has this limit to itself.'}
         new_per_minute: {type: integer, format: int64, minimum: 1, maximum: 10000000, description: 'The maximum number of admissions in any 60 seconds.'}
         session_seconds: {type: integer, format: int64, minimum: 1, maximum: 86400, default: 600, description: 'The length of a buyer''s session, from the first reservation.'}
         first_use_seconds: {type: integer, format: int64, minimum: 1, maximum: 604800, default: 120, description: 'How long an admitted buyer has to start the session. Above 300, buyers can join with an `email`, to be told of their admission.'}

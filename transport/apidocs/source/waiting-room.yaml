@@ -12,7 +12,7 @@ tags:
     A buyer who joins with a [`request`](#set-a-request) can skip the third step. The admission holds the best seats that fit, and the
     place has their `hold_id`. [Accept the hold](/docs/api/reservations#accept-a-hold) when the buyer is present, and book it.
 
-    Anyone who has a queue ticket can get its admission token, so treat the ticket as a secret. These operations accept an
+    A queue ticket acts only for its holder: any other buyer gets 404 `unknown_ticket`. These operations accept an
     `Idempotency-Key` but do not need one, because a holder has only one place and a session starts only once.
 
     [The waiting room](/docs/reference/waiting-room) explains the lobby, the draw, the line and admissions.
@@ -117,8 +117,12 @@ paths:
       description: |
         Poll every few seconds, or [subscribe to the ticket](/docs/api/live#subscribe-to-a-waiting-room-place) over a websocket to
         receive only changes. Polling is not needed to keep a place, but a buyer who is away at their turn loses it after `first_use_seconds`.
+
+        In the general line of a room that is standalone or has `return_urls`, a guest may watch another holder's place, as Usher's page
+        does for a shop's visitor. The place then lacks the admission token, the request and its hold.
       parameters:
       - {$ref: '#/components/parameters/QueueTicket'}
+      - {$ref: '#/components/parameters/Holder'}
       - name: return_url
         in: query
         description: 'Where to redirect the buyer on admission. See [`return_url`](#join-the-queue).'
@@ -142,6 +146,7 @@ paths:
         one that was made for a request and has not been accepted.
       parameters:
       - {$ref: '#/components/parameters/QueueTicket'}
+      - {$ref: '#/components/parameters/Holder'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       responses:
         '204': {description: 'The place was given up, by this request or an earlier one'}
@@ -156,6 +161,7 @@ paths:
         Sets or replaces the request of a buyer in the lobby or in line, who keeps the place. It counts against the rate limit of joins.
       parameters:
       - {$ref: '#/components/parameters/QueueTicket'}
+      - {$ref: '#/components/parameters/Holder'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/CheckAnswer'}
       requestBody:
@@ -182,6 +188,7 @@ paths:
         The buyer keeps the place, and chooses seats after the admission. It counts against the rate limit of joins.
       parameters:
       - {$ref: '#/components/parameters/QueueTicket'}
+      - {$ref: '#/components/parameters/Holder'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       responses:
         '200':
@@ -659,7 +666,7 @@ components:
         | `expired` | ran out of time. `reason` is `not_used` if the session never started, otherwise `timed_out`. With `not_eligible`, the event [no longer sells to this guest](/docs/api/guests#where-a-guest-can-buy). With `forgotten`, the ticket [ended long ago](/docs/reference/waiting-room#ended-turns) | can rejoin at the end of the line |
       required: [ticket, event_id, state, rate_per_minute, entrant, phase, server_time]
       properties:
-        ticket: {type: string, description: 'The queue ticket, which the buyer must keep secret.'}
+        ticket: {type: string, description: 'The queue ticket.'}
         event_id: {$ref: '#/components/schemas/EventID', description: 'The event to buy for: that of `hold_id`, or else the first preferred event that has seats left.'}
         events: {type: array, items: {$ref: '#/components/schemas/EventID'}, description: 'For a series waiting room: all the events that the buyer wants.'}
         state: {type: string, enum: [lobby, waiting, admitted, left, expired]}
@@ -698,7 +705,7 @@ components:
         guaranteed: {type: integer, format: int64, description: 'While `admitted` to the general line of a room with a [guarantee](/docs/reference/waiting-room#guaranteed-turns): how many more places are kept for this buyer.'}
         session_started: {type: boolean, description: 'The session was started by the first hold or by [`start`](/docs/api/waiting-room#verify-an-admission).'}
         server_time: {type: string, format: date-time}
-        redirect_url: {type: string, format: uri-reference, description: 'Where to redirect the admitted buyer: the request''s `return_url`, with `usher_token` and `usher_ticket` added to the query.'}
+        redirect_url: {type: string, format: uri-reference, description: 'Where to redirect the admitted buyer: the request''s `return_url`, with `usher_ticket` added to the query, and `usher_token` if the place has an `admission_token`.'}
     VerifyRequest:
       type: object
       additionalProperties: false
