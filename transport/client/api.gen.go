@@ -5735,7 +5735,7 @@ type Place struct {
 	// Reason Why the state is `left` or `expired`, or why a guest is `waiting` without a position. With `guarantee`, the free places are kept for the buyers inside.
 	Reason PlaceReason `json:"reason,omitzero"`
 
-	// RedirectURL Where to redirect the admitted buyer: the request's `return_url`, with `usher_token` and `usher_ticket` added to the query.
+	// RedirectURL Where to redirect the admitted buyer: the request's `return_url`, with `usher_ticket` added to the query, and `usher_token` if the place has an `admission_token`.
 	RedirectURL string `json:"redirect_url,omitzero"`
 
 	// Request The seats that the admission should hold, at the first of the buyer's nights that has them. A request never affects the draw, the order or a price.
@@ -5749,7 +5749,7 @@ type Place struct {
 	SessionStarted bool       `json:"session_started,omitzero"`
 	State          PlaceState `json:"state"`
 
-	// Ticket The queue ticket, which the buyer must keep secret.
+	// Ticket The queue ticket.
 	Ticket string `json:"ticket"`
 
 	// Tier The buyer's lane. Absent for the general lane.
@@ -8056,7 +8056,7 @@ type WaitingRoom struct {
 	// Lobby Whether buyers who arrive before the opening are put in random order. Otherwise, they queue in order of arrival.
 	Lobby *bool `json:"lobby,omitempty"`
 
-	// MaxActive The maximum number of buyers who are admitted and have not finished. Guests who were admitted to an idle room above the share of their network do not count, up to half as many again.
+	// MaxActive The maximum number of buyers who are admitted and have not finished. Each line of a channel has this limit to itself.
 	MaxActive int64 `json:"max_active"`
 
 	// NewPerMinute The maximum number of admissions in any 60 seconds.
