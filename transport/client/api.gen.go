@@ -1667,7 +1667,7 @@ type Booking struct {
 	// PaymentMethod As in the request.
 	PaymentMethod string `json:"payment_method,omitzero"`
 
-	// PaymentStatus The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. A `cash` or `card` payment is not `refunded` until the payout. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that the booking was imported or confirmed: another system collected the payment and must handle any refund. `disputed` means that a chargeback is open, and `charged_back` that one was lost.
+	// PaymentStatus The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. A `cash` or `card` payment, or one whose refund the bank has returned, is not `refunded` until the payout. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that the booking was imported or confirmed: another system collected the payment and must handle any refund. `disputed` means that a chargeback is open, and `charged_back` that one was lost.
 	PaymentStatus BookingPaymentStatus `json:"payment_status,omitzero"`
 
 	// Refunded What providers have refunded. If you collected the sale's payment yourself, it is the total of your own refunds instead, paid out or not: see `owed`. Absent if it is 0.
@@ -1698,7 +1698,7 @@ type Booking struct {
 	// Tickets One ticket per remaining seat and place. Absent once the booking is fully cancelled.
 	Tickets []Ticket `json:"tickets,omitzero"`
 
-	// ToReturn What is owed to the buyer and is not in `refunded`, such as the refunds of an imported booking. Absent if it is 0.
+	// ToReturn What is owed to the buyer and is not in `refunded`, such as a refund that the bank has returned, or the refunds of an imported booking. Absent if it is 0.
 	ToReturn *Money `json:"to_return,omitempty"`
 
 	// Units Its assigned rooms, by their first nights.
@@ -1711,7 +1711,7 @@ type Booking struct {
 	Warnings []Warning `json:"warnings,omitzero"`
 }
 
-// BookingPaymentStatus The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. A `cash` or `card` payment is not `refunded` until the payout. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that the booking was imported or confirmed: another system collected the payment and must handle any refund. `disputed` means that a chargeback is open, and `charged_back` that one was lost.
+// BookingPaymentStatus The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. A `cash` or `card` payment, or one whose refund the bank has returned, is not `refunded` until the payout. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that the booking was imported or confirmed: another system collected the payment and must handle any refund. `disputed` means that a chargeback is open, and `charged_back` that one was lost.
 type BookingPaymentStatus string
 
 // BookingStatus defines model for Booking.Status.
@@ -3685,8 +3685,9 @@ type FailedMessagePage struct {
 	Next string `json:"next,omitzero"`
 }
 
-// FailedRefund A refund that the bank has bounced. You must refund the buyer some other way.
+// FailedRefund A refund that the bank has returned. It is listed until you pay it another way.
 type FailedRefund struct {
+	// Amount What is still owed.
 	Amount    Money  `json:"amount"`
 	BookingID string `json:"booking_id,omitzero"`
 
@@ -4763,6 +4764,9 @@ type LedgerEntry struct {
 	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
+	// FailedAt For a refund that the provider had made: when it failed after all, as when the bank returns it.
+	FailedAt time.Time `json:"failed_at,omitzero"`
+
 	// Method The payment method, or `imported`.
 	Method string `json:"method"`
 
@@ -5381,7 +5385,7 @@ type OpenPaymentWants string
 
 // OpenPaymentPage defines model for OpenPaymentPage.
 type OpenPaymentPage struct {
-	// FailedRefunds Refunds that failed after being issued. They are all on the first page.
+	// FailedRefunds Refunds that failed after being issued, and are still owed. They are all on the first page.
 	FailedRefunds []FailedRefund `json:"failed_refunds,omitzero"`
 
 	// FailedRefundsProblem Why `failed_refunds` may be incomplete.

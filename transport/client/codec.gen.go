@@ -1601,6 +1601,8 @@ func (v *LedgerEntry) decode(d *wire.Decoder) {
 			wire.ReadTime(&v.At, d)
 		case "event_id":
 			wire.ReadString(&v.EventID, d)
+		case "failed_at":
+			wire.ReadTime(&v.FailedAt, d)
 		case "method":
 			wire.ReadString(&v.Method, d)
 		case "paid_out_at":
