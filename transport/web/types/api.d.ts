@@ -2664,7 +2664,7 @@ export interface components {
          * |---|---|---|
          * | `not_applied` | had no effect | |
          * | `unknown` | may have taken effect, in whole or in part: its result was lost, a later step of it failed, or the error is a 500 | retry it on any node with the same `Idempotency-Key`. A node that is waiting for a leader retries the write itself |
-         * | `applied` | took effect, but the response could not be made | read the result, or retry with the same `Idempotency-Key` |
+         * | `applied` | took effect, but the response could not be made, or this is a retry that its own effect has made impossible | read the result, or retry with the same `Idempotency-Key` |
          */
         Problem: {
             /** @constant */
@@ -2684,6 +2684,11 @@ export interface components {
              * For writes: whether the write took effect.
              */
             outcome?: "not_applied" | "unknown" | "applied";
+            /**
+             * The rejection is final: no attempt of the request has taken effect or will. To try again, use a new `Idempotency-Key`.
+             * @constant
+             */
+            remembered?: true;
             /** The invalid field, parameter or header. */
             field?: string;
             /**
@@ -2903,6 +2908,8 @@ export interface components {
             }[];
             /** The ids of held, booked and listed seats whose section, row or number would change. Tickets that are already printed show the old ones. */
             relabeled: string[];
+            /** The move would lose blocks, allotments, prices or limits, which `warnings` names. It needs `renamed`, `renamed_categories` or `override`. */
+            needs_override?: boolean;
             /** Those of the move, such as a category without a price. */
             warnings: components["schemas"]["Warning"][];
             /** The error that the move would get. With `conflicts` or `areas`, its code is `seats_unavailable`. */
@@ -2919,6 +2926,8 @@ export interface components {
             standing: number;
             added_seats: number;
             removed_seats: number;
+            /** The move would lose blocks, allotments, prices or limits, which `warnings` names. It needs `renamed`, `renamed_categories` or `override`. */
+            needs_override?: boolean;
             /** The present ids of held, booked and listed seats whose section, row or number would change. Absent if there are none. */
             relabeled?: string[];
         };
@@ -2940,7 +2949,7 @@ export interface components {
                 [key: string]: components["schemas"]["Money"];
             };
             /**
-             * Lets the new chart remove places that the waiting room has promised.
+             * Accepts the loss of blocks, allotments, prices and limits, and lets the new chart remove places that the waiting room has promised.
              * @default false
              */
             override?: boolean;
@@ -3330,7 +3339,7 @@ export interface components {
              * @default 480
              */
             hold_seconds?: number;
-            /** Prices by chart category: `{"Stalls":{"amount":2500,"currency":"EUR"}}` is 25.00 EUR. An event has a single currency. An event without any prices is free. Any other needs one for each category, which can be 0. A price below the minimum charge of every payment method is rejected. */
+            /** Prices by chart category: `{"Stalls":{"amount":2500,"currency":"EUR"}}` is 25.00 EUR. An event has a single currency. An event with any price or with `guest_checkout` needs one for each category, which can be 0. Other events are free. A price below the minimum charge of every payment method is rejected. */
             prices?: {
                 [key: string]: components["schemas"]["Money"];
             };
@@ -3391,7 +3400,7 @@ export interface components {
              */
             resale?: "always" | "when_sold_out" | "off";
             /**
-             * Lets visitors buy as guests, without an account at a shop.
+             * Lets visitors buy as guests, without an account at a shop. It needs `prices`, which can be 0.
              * @default false
              */
             guest_checkout?: boolean;
@@ -3423,6 +3432,11 @@ export interface components {
             };
             /** Admits buyers a few at a time. Defaults to the room of the event's series, if it has one. Without a waiting room, everyone can buy at once. */
             waiting_room?: components["schemas"]["WaitingRoom"];
+            /**
+             * Accepts codes and keys that are easy to guess.
+             * @default false
+             */
+            allow_guessable?: boolean;
             /**
              * Keeps the new event out of the waiting room of its series. It is not stored.
              * @default false
@@ -3527,10 +3541,15 @@ export interface components {
                 [key: string]: components["schemas"]["Channel"] | null;
             } | null;
             /**
-             * Lets `channels` take places that the waiting room has promised.
+             * Lets `channels` take places that the waiting room has promised, and a postponement leave the ends of blocks behind.
              * @default false
              */
             override?: boolean;
+            /**
+             * Accepts codes and keys that are easy to guess.
+             * @default false
+             */
+            allow_guessable?: boolean;
             /** The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`. */
             if_version?: number;
         };
@@ -3742,7 +3761,7 @@ export interface components {
          * payment provider.
          */
         WaitingRoom: {
-            /** The maximum number of buyers who are admitted and have not finished. Guests who were admitted to an idle room above the share of their network do not count, up to half as many again. */
+            /** The maximum number of buyers who are admitted and have not finished. Each line of a channel has this limit to itself. */
             max_active: number;
             /** The maximum number of admissions in any 60 seconds. */
             new_per_minute: number;
@@ -3879,7 +3898,7 @@ export interface components {
             created_at: string;
             /** Starts at 1 and increases with each change to the settings above. Sales do not affect it. */
             settings_version: number;
-            /** Changes only when the event is restored from a backup. Versions from different epochs are not comparable. */
+            /** Changes when the event moves to another chart, is cancelled, or is restored from a backup. Versions from different epochs are not comparable. */
             epoch: string;
             /** Increases with each change to the seats. */
             version: number;
@@ -4020,6 +4039,11 @@ export interface components {
                 area_id: string;
                 quantity: number;
             }[];
+            /**
+             * Accepts codes and keys that are easy to guess.
+             * @default false
+             */
+            allow_guessable?: boolean;
             /**
              * Also takes places that the waiting room has promised.
              * @default false
@@ -4227,10 +4251,20 @@ export interface components {
              */
             copy_blocks?: boolean;
             /**
-             * Vouchers for a single use are copied only if that use counts for a series that has both events.
+             * A voucher with `uses` or `tickets` is copied only if that limit counts for a series that has both events, or if `vouchers` names its code, as in `{"EARLYBIRD":{}}`.
              * @default true
              */
             copy_vouchers?: boolean;
+            /**
+             * Copies even if the chart lacks places that are blocked or in a channel. Otherwise a copy at the same venue gets 400 with the subcode `drops_settings`.
+             * @default false
+             */
+            override?: boolean;
+            /**
+             * Accepts codes and keys that are easy to guess.
+             * @default false
+             */
+            allow_guessable?: boolean;
             /**
              * Gives the copy no waiting room, neither the source's nor that of its series.
              * @default false
@@ -4972,7 +5006,7 @@ export interface components {
             /** As in the request. */
             payment_method?: string;
             /**
-             * The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. A `cash` or `card` payment is not `refunded` until the payout. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that the booking was imported or confirmed: another system collected the payment and must handle any refund. `disputed` means that a chargeback is open, and `charged_back` that one was lost.
+             * The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. A `cash` or `card` payment, or one whose refund the bank has returned, is not `refunded` until the payout. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that the booking was imported or confirmed: another system collected the payment and must handle any refund. `disputed` means that a chargeback is open, and `charged_back` that one was lost.
              */
             payment_status?: "authorized" | "captured" | "refunding" | "refunded" | "uncollected" | "elsewhere" | "disputed" | "charged_back";
             /** The total paid, including payments for moves and for seats that were later cancelled. Absent if no seat has a price. */
@@ -5001,7 +5035,7 @@ export interface components {
             revision?: string;
             /** The booking was imported from another system. */
             imported?: boolean;
-            /** What is owed to the buyer and is not in `refunded`, such as the refunds of an imported booking. Absent if it is 0. */
+            /** What is owed to the buyer and is not in `refunded`, such as a refund that the bank has returned, or the refunds of an imported booking. Absent if it is 0. */
             to_return?: components["schemas"]["Money"];
             /** The chargebacks of the booking's payments, if any. */
             disputes?: components["schemas"]["Dispute"][];
@@ -5110,6 +5144,8 @@ export interface components {
             seller?: string;
             /** For the payment of the sale: the voucher that was used. A viewer gets `(hidden)`. */
             voucher?: string;
+            /** For a refund that the provider had made: when it failed after all, as when the bank returns it. */
+            failed_at?: string;
             /** When a payout was recorded, or an operator resolved the refund manually. */
             paid_out_at?: string;
             paid_out_by?: string;
@@ -6205,7 +6241,7 @@ export interface components {
          * | `expired` | ran out of time. `reason` is `not_used` if the session never started, otherwise `timed_out`. With `not_eligible`, the event no longer sells to this guest. With `forgotten`, the ticket ended long ago | can rejoin at the end of the line |
          */
         Place: {
-            /** The queue ticket, which the buyer must keep secret. */
+            /** The queue ticket. */
             ticket: string;
             /** The event to buy for: that of `hold_id`, or else the first preferred event that has seats left. */
             event_id: components["schemas"]["EventID"];
@@ -6277,7 +6313,7 @@ export interface components {
             /** The session was started by the first hold or by `start`. */
             session_started?: boolean;
             server_time: string;
-            /** Where to redirect the admitted buyer: the request's `return_url`, with `usher_token` and `usher_ticket` added to the query. */
+            /** Where to redirect the admitted buyer: the request's `return_url`, with `usher_ticket` added to the query, and `usher_token` if the place has an `admission_token`. */
             redirect_url?: string;
         };
         VerifyRequest: {
@@ -6872,7 +6908,7 @@ export interface components {
             /**
              * The most urgent one.
              */
-            warning?: "no_sign_in" | "codes_need_mail" | "tickets_not_mailed" | "unknown_addresses" | "anonymous_guests" | "presale_prices_unused";
+            warning?: "no_prices" | "no_sign_in" | "codes_need_mail" | "tickets_not_mailed" | "unknown_addresses" | "anonymous_guests" | "presale_prices_unused";
             /** The warning of this name applies, even if `warning` is another. Absent when false. */
             unknown_addresses?: boolean;
             /** The warning of this name applies, even if `warning` is another. Absent when false. */
@@ -7664,12 +7700,12 @@ export interface components {
             next?: string;
             /** Present if items may be missing because a group has halted. */
             incomplete?: boolean;
-            /** Refunds that failed after being issued. They are all on the first page. */
+            /** Refunds that failed after being issued, and are still owed. They are all on the first page. */
             failed_refunds?: components["schemas"]["FailedRefund"][];
             /** Why `failed_refunds` may be incomplete. */
             failed_refunds_problem?: string;
         };
-        /** A refund that the bank has bounced. You must refund the buyer some other way. */
+        /** A refund that the bank has returned. It is listed until you pay it another way. */
         FailedRefund: {
             /** The hold id, with a suffix such as `.1` or `:5000` if the hold has more than one payment or refund. */
             checkout_id: string;
@@ -7685,6 +7721,7 @@ export interface components {
             payment_id?: string;
             /** The provider's refund id. */
             refund_id: string;
+            /** What is still owed. */
             amount: components["schemas"]["Money"];
             /** The reason given by the provider. */
             reason: string;
@@ -8210,7 +8247,10 @@ export interface operations {
     cancelEvent: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
             path: {
                 event_id: components["schemas"]["EventID"];
             };
@@ -8332,6 +8372,8 @@ export interface operations {
                 scope?: components["schemas"]["VoucherScope"];
                 /** Stores nothing. The response is the error that the list would get now, or shows how it was read. Quotas are not checked. */
                 dry_run?: boolean;
+                /** Accepts codes that are easy to guess. */
+                allow_guessable?: boolean;
                 /** With `dry_run`: only reads the list, for a form that asks for the missing discounts afterwards. */
                 unchecked?: boolean;
                 /** The decimal mark of the file's amounts: `point` or `comma`. By default, its other amounts and their currency decide. */
@@ -8555,6 +8597,8 @@ export interface operations {
                 weekday?: components["parameters"]["NightsWeekday"];
                 /** Only at this time, such as `14:30`. */
                 show_time?: components["parameters"]["NightsShowTime"];
+                /** Accepts codes that are easy to guess. */
+                allow_guessable?: boolean;
                 /** Changes nothing, and shows what would happen. Quotas are not checked. */
                 dry_run?: components["parameters"]["NightsDryRun"];
                 /** The discount for rows of a spreadsheet that have none, such as `10`. */
@@ -9271,7 +9315,10 @@ export interface operations {
     putPackage: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
             path: {
                 /** Any event of the series. */
                 event_id: components["parameters"]["NightID"];
@@ -9286,7 +9333,10 @@ export interface operations {
     deletePackage: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
             path: {
                 /** Any event of the series. */
                 event_id: components["parameters"]["NightID"];
@@ -9510,7 +9560,10 @@ export interface operations {
     closeTill: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
             path?: never;
             cookie?: never;
         };
@@ -9978,7 +10031,10 @@ export interface operations {
                 /** The consistency level of the read. */
                 consistency?: components["parameters"]["Consistency"];
             };
-            header?: never;
+            header?: {
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
+                "Usher-Holder"?: components["parameters"]["Holder"];
+            };
             path: {
                 ticket: components["parameters"]["QueueTicket"];
             };
@@ -9991,6 +10047,8 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
+                "Usher-Holder"?: components["parameters"]["Holder"];
                 /** Makes the request safe to retry. */
                 "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
             };
@@ -10006,6 +10064,8 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
+                "Usher-Holder"?: components["parameters"]["Holder"];
                 /** Makes the request safe to retry. */
                 "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
                 /** The solution to a challenge, if one was issued. It is valid for ten minutes, for the same holder and event. */
@@ -10023,6 +10083,8 @@ export interface operations {
         parameters: {
             query?: never;
             header?: {
+                /** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
+                "Usher-Holder"?: components["parameters"]["Holder"];
                 /** Makes the request safe to retry. */
                 "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
             };
@@ -10175,6 +10237,8 @@ export interface operations {
     invite: {
         parameters: {
             query?: {
+                /** Accepts codes that are easy to guess. */
+                allow_guessable?: boolean;
                 /** The default `seats` for invitations that do not specify it. */
                 seats?: number;
                 /** Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column. */
@@ -10533,7 +10597,10 @@ export interface operations {
     deleteVenueWebhook: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
             path: {
                 venue_id: string;
                 webhook_id: string;
@@ -10546,7 +10613,10 @@ export interface operations {
     changeVenueWebhook: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
             path: {
                 venue_id: string;
                 webhook_id: string;
@@ -10636,7 +10706,10 @@ export interface operations {
     setVenueOrigins: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
             path: {
                 venue_id: string;
             };
@@ -10854,6 +10927,8 @@ export interface operations {
             header?: {
                 /** Any value. Required only on the operations listener. */
                 "Usher-Operator"?: components["parameters"]["OperatorThere"];
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
             };
             path: {
                 staff_id: string;
@@ -10869,6 +10944,8 @@ export interface operations {
             header?: {
                 /** Any value. Required only on the operations listener. */
                 "Usher-Operator"?: components["parameters"]["OperatorThere"];
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
             };
             path: {
                 staff_id: string;
@@ -10916,7 +10993,10 @@ export interface operations {
     setVenueProfile: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
             path: {
                 venue_id: string;
             };
@@ -10946,7 +11026,10 @@ export interface operations {
     setVenueLogo: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
             path: {
                 venue_id: string;
             };
@@ -10958,7 +11041,10 @@ export interface operations {
     deleteVenueLogo: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
             path: {
                 venue_id: string;
             };
@@ -10985,7 +11071,10 @@ export interface operations {
     setVenueQuota: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
             path: {
                 venue_id: string;
             };
