@@ -11,7 +11,7 @@ import (
 )
 
 func (w *world) changeEvent(n *night, change func(*engine.EventSpec)) engine.Event {
-	r := engine.EventChange{EventID: n.id, IdempotencyKey: w.unique("key"), Override: n.room == nil, Change: func(s *engine.EventSpec) error {
+	r := engine.EventChange{EventID: n.id, IdempotencyKey: w.unique("key"), Override: true, Change: func(s *engine.EventSpec) error {
 		change(s)
 		return nil
 	}}
