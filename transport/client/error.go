@@ -63,7 +63,7 @@ func (e *Error) settles(k *call) bool {
 	// These come before the server looks at the key.
 	noAccess := e.Status == http.StatusUnauthorized || e.Status == http.StatusForbidden || e.Status == http.StatusNotFound
 	turnedAway := e.Retryable || noAccess
-	return e.Code == "payment_failed" || k.isPrepaid() && !turnedAway
+	return bool(e.Remembered) || e.Code == "payment_failed" || k.isPrepaid() && !turnedAway
 }
 
 // ignoresEarlierCalls reports whether the call has failed before a server could look for an earlier one with the same idempotency key.

@@ -201,9 +201,11 @@ func mayHaveApplied(sent int, err error) bool {
 	return sent > 1 || sent == 1 && !isDenied
 }
 
-// withDoubt marks the error of a write that is in doubt.
+// withDoubt marks the error of a write that is in doubt, unless the server has made its rejection final.
 func withDoubt(err error, inDoubt bool, key string) error {
-	if err == nil || !inDoubt {
+	p, ok := errors.AsType[*Problem](err)
+	isFinal := ok && p.Remembered
+	if err == nil || !inDoubt || isFinal {
 		return err
 	}
 	return doubt{err, key}
