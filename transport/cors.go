@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/botcheck"
 	"github.com/usherhq/usher/transport/internal/calls"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -59,4 +60,4 @@ const (
 	corsVenueMaxAge = "5"
 )
 
-var corsResponse = strings.Join(calls.ResponseHeaders, ", ")
+var corsResponse = strings.Join(calls.ResponseHeaders, ", ") + ", " + link.ClusterHeader

@@ -236,6 +236,7 @@ func (f *frontConn) Send() error {
 func (f *frontConn) addHeaders() (cacheControl string) {
 	res := &f.Response
 	f.exchange.Add(observe.IDHeader, f.RequestID())
+	f.server.nameCluster(&f.Request, f.exchange.Add)
 
 	for _, header := range f.Headers() {
 		for name, values := range header {

@@ -58,8 +58,8 @@ type httpConn struct {
 	mapsOnly     bool
 	mount        *calls.Mount // the way that its calls must take, if it opens a websocket or is a batch
 
-	// values saves addHeader an allocation each for the request ID, nosniff, and three headers of CORS.
-	values [5]string
+	// values saves addHeader an allocation each for the request ID, nosniff, the cluster, and three headers of CORS.
+	values [6]string
 	used   int
 }
 
@@ -166,6 +166,7 @@ func (c *httpConn) write() error {
 		problem.ResetHeader(c.w.Header())
 	}
 	c.CopyHeaders(c.w.Header())
+	c.server.nameCluster(&c.Request, c.addHeader)
 
 	if res.Stream != nil {
 		r := c.r

@@ -246,6 +246,8 @@ func (c relayedCallers) Policy(ctx context.Context, r link.PolicyRequest) (link.
 		return link.Policy{}, err
 	}
 	policy := link.Policy{Lineage: &lineage, OwnAuth: c.ownAuth(), Trusting: !c.ownAuth(), NotReady: relay.NotReady(c.backend), InvalidKeys: map[string]string{}}
+	policy.Name = link.ClusterName(lineage)
+	policy.Isolated = c.backend.Engine.Admin().Isolated()
 	policy.OnlyLocal = policy.Trusting && !c.trust
 	policy.LocalSandbox = c.localSandbox
 	if venues := c.backend.Integrations; venues != nil {

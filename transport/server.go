@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/time/rate"
@@ -18,6 +19,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/calls"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/gateway/relay"
 	"github.com/usherhq/usher/transport/internal/gateway/upstream"
 	"github.com/usherhq/usher/transport/internal/limits"
@@ -45,6 +47,7 @@ type Server struct {
 	callers  *callers
 	sessions *sessions.Service
 	api      *api.API
+	cluster  atomic.Pointer[link.Policy] // see ownCluster
 
 	addresses listenerAddresses
 	conns     *listener.Tracker   // the connections of the public listeners
@@ -149,6 +152,7 @@ func (s *Server) assemble(cfg *Config) error {
 	s.pipeline = dispatch.New(dispatch.Config{
 		Backend: b, Latency: dispatch.NewLatency(), Limiter: limiter, Budget: budget, Closed: s.callers.isClosed, Subject: scope.Subject,
 		Observer: observe.New(s.log, cfg.SlowRequest, cfg.TracerProvider), Served: s.noteWrite, Intercept: cfg.interceptor(),
+		CheckCluster: s.checkCluster,
 	})
 	s.api = api.New(api.Config{
 		Backend: b, Log: s.log, Limiter: limiter, People: checker, Stopping: s.stopping, Reauthenticate: onSockets.still,

@@ -5,6 +5,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/observe"
 	operators "github.com/usherhq/usher/transport/internal/ops" // Starting has a result that is named ops
 	"github.com/usherhq/usher/transport/internal/problem"
@@ -17,6 +18,7 @@ func Starting(why func() string) (api, ops http.Handler) {
 	starting := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		p := *problem.Of(engine.ErrStarting)
 		p.Detail = why()
+		w.Header().Set(link.ClusterHeader, link.Unnamed)
 		const applied = false // tells the client that a write has not taken effect
 		p.Write(w, dispatch.Outcome(r.Method, applied, p.Status, engine.ErrStarting))
 	})

@@ -2,6 +2,7 @@ package client_test
 
 import (
 	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/usherhq/usher/transport/client"
@@ -151,6 +152,18 @@ func TestRefusalAfterAnUnknownAttempt(t *testing.T) {
 	must(usher.Reserve(ctx, wanted))
 	_, _, err := clientOf(breaks, up).Book(ctx, prepaid(hold.HoldID))
 	wantError(t, err, "stale_fencing_token", "not_applied")
+}
+
+func TestFirstWriteWaitsForTheClustersName(t *testing.T) {
+	down, up := newFront(t), newFront(t)
+	down.Close()
+	c := must(client.New(client.Config{Server: down.URL + "," + up.URL, Key: adminKey}))
+	succeed(t, claim(t.Context(), c)())
+	succeed(t, claim(t.Context(), c)())
+	up.wantRequests(t, "GET /v1/caller", 1)
+	if wanted := up.requests(claimRoute)[0].header.Get("Usher-Cluster"); !strings.Contains(wanted, ".") {
+		t.Errorf("the first write is for the cluster %q", wanted)
+	}
 }
 
 // The caller may be retrying a call whose outcome was unknown.

@@ -908,6 +908,14 @@ no_quorum:
   of: every
   cause: 'The event''s group has no leader, the leader did not respond in time, or a gateway has [lost its upstream](/docs/operations/gateways#failures).'
   do: 'Retry the request. If `outcome` is `unknown`, a write must reuse its `Idempotency-Key`.'
+wrong_cluster:
+  status: 503
+  title: The server is in another cluster
+  group: Servers
+  retryable: true
+  of: every
+  cause: 'The request''s `Usher-Cluster` header [asks for another cluster](/docs/reference/backend-clients#clusters). The server may be in a copy, or in a cluster that has been replaced.'
+  do: 'Retry at another server, and remove this one from the client''s list. If it is the right one, restart the client.'
 starting:
   status: 503
   title: This node is still catching up

@@ -120,9 +120,9 @@ func (c *Checker) problem(body []byte) (code string, err error) {
 	return p.Code, c.validateText("#/components/schemas/Problem", body)
 }
 
-// plainHeaders are the headers of HTTP itself, and the request id, which is described once for all calls.
+// plainHeaders are the headers of HTTP itself, and the request id and the cluster, which are described once for all calls.
 var plainHeaders = []string{"Content-Type", "Content-Length", "Content-Encoding", "Date", "Vary", "Cache-Control", "Cdn-Cache-Control", "Connection", "Upgrade", "Www-Authenticate",
-	"X-Content-Type-Options", "Access-Control-Allow-Origin", "Access-Control-Expose-Headers", "X-Request-Id"}
+	"X-Content-Type-Options", "Access-Control-Allow-Origin", "Access-Control-Expose-Headers", "X-Request-Id", "Usher-Cluster"}
 
 func (c *Checker) response(at string, x *Exchange) error {
 	at = below(at, "responses", strconv.Itoa(x.Status))
@@ -277,9 +277,9 @@ func mustBeDescribed(header string) bool {
 	switch header {
 	case "Idempotency-Key", "Admission-Token", "If-None-Match":
 		return true
-	case "Usher-Holder", "Usher-Reason", "Usher-Session":
+	case "Usher-Holder", "Usher-Reason", "Usher-Session", "Usher-Cluster":
 		// A proxy sends Usher-Holder with all calls, even with calls that do not need it. Usher-Reason is described once for all
-		// changes by operators, and Usher-Session once for all calls.
+		// changes by operators, and Usher-Session and Usher-Cluster once for all calls.
 		return false
 	}
 	return strings.HasPrefix(header, "Usher-")

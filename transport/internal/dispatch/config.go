@@ -26,6 +26,8 @@ type Config struct {
 
 	// Intercept runs around each operation. It may be nil.
 	Intercept Interceptor
+	// CheckCluster returns an error if the request is meant for another cluster. It may be nil.
+	CheckCluster func(*Request) error
 	// Closed reports whether even public routes are refused, because the server waits for its first API key.
 	Closed func() bool
 	// Subject returns an error if what the path names does not exist for the caller. It is called before the body is read.

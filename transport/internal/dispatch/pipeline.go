@@ -39,6 +39,11 @@ func (p *Pipeline) respond(r *Request) (Response, error) {
 	if r.redirect != "" {
 		return Response{Status: http.StatusTemporaryRedirect, Location: r.redirect}, nil
 	}
+	if p.CheckCluster != nil { // first, since whatever else another cluster says is misleading
+		if err := p.CheckCluster(r); err != nil {
+			return Response{}, err
+		}
+	}
 	route := r.Resource.route(r.Method)
 	if route == nil {
 		return Response{}, r.noRouteError()

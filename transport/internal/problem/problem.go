@@ -107,6 +107,7 @@ var (
 	ClusterRefused     = Kind{409, "cluster_refused", "The cluster cannot do this right now", false}
 	NoIdentityProvider = Kind{502, "identity_provider_failed", "The identity provider has failed", false}
 	NotReached         = Kind{503, "version_not_reached", "The version has not been reached", true}
+	WrongCluster       = Kind{503, "wrong_cluster", "The server is in another cluster", true}
 	RateLimited        = Kind{429, "rate_limited", "Too Many Requests", true}
 	CheckRequired      = Kind{403, "check_required", "A bot check is required", false}
 	BodyTooSlow        = Kind{408, "body_timeout", "Request Timeout", true}
