@@ -165,6 +165,21 @@ func TestLateRetryRefundsNoMoreOfAFee(t *testing.T) {
 	}
 }
 
+func TestLateRetryOfAPayoutLeavesNewDebts(t *testing.T) {
+	t.Parallel()
+	e, shop, clock, _ := openPricedShop(t)
+	ctx := t.Context()
+	id := sellBasket(t, e, "ada", engine.Counts{"cap": 3}).BookingID
+	payout := boxoffice.PayoutRequest{BookingID: id, IdempotencyKey: "first refund"}
+	must(shop.Return(ctx, "first", id, engine.Counts{"cap": 1}))(t)
+	must(boxoffice.Of(e).PayOut(ctx, payout))(t)
+	passDays(t, e, clock, 3)
+	must(shop.Return(ctx, "second", id, engine.Counts{"cap": 1}))(t)
+	if b := must(boxoffice.Of(e).PayOut(ctx, payout))(t); b.Ledger.Owed != 10_00 {
+		t.Errorf("%d are owed", b.Ledger.Owed)
+	}
+}
+
 func TestLateRetryOfADeliveryIgnoresNewPrices(t *testing.T) {
 	t.Parallel()
 	e, shop, clock, delivery := openPricedShop(t)

@@ -86,7 +86,7 @@ func (c *PayOut) Fields(f *fields.Fields) {
 // apply records all of the payouts, or none. The error is ErrBookingChanged if one of their refunds was paid out
 // before, or was refunded again at the provider.
 func (c *PayOut) apply(o *Office, now int64, out *shard.Result) {
-	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
+	o.seats.OnceForever(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		payouts := c.entries()
 		if out.Err = c.refuse(o, e, payouts); out.Err != nil {
 			return
