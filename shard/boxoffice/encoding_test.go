@@ -20,6 +20,7 @@ var encodings = []struct {
 }{
 	{&Step{Limit: 4096}, "8020"},
 	{&Adjust{Nights: []AdjustNight{{1, 2, []AdjustLine{{AreaDelta{3, -4}, true, 5}}}}, Reason: "a", By: "b", Override: true, Key: inventory.Key{Hash: [16]byte{6}}}, "0101020103070105016101620106"},
+	{&Adjust{AnyCaller: inventory.Key{Hash: [16]byte{1}}}, strings.Repeat("00", 52) + "01"},
 	{&CancelEvent{Event: 1, Reason: "ill", Refund: true}, "0103696c6c01"},
 	{&EndEvents{Events: []uint32{1, 2}}, "020102"},
 	{&Assign{Event: 1, Booking: 2, Revision: 3, Previous: &UnitNight{4, 5}, Nights: []UnitNight{{6, 7}}, Named: true, Units: []string{"u"}}, "01020301040a01060e01010175"},
