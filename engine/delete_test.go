@@ -169,7 +169,7 @@ func TestLateRetriesAfterADeletion(t *testing.T) {
 	deletion := engine.EventDeletion{EventID: must(e.CreateEvent(ctx, spec))(t).EventID, IdempotencyKey: "once"}
 	noError(t, e.DeleteEvent(ctx, deletion))
 	noError(t, e.DeleteEvent(ctx, deletion))
-	wantRefusal(t, "the creation", errOf(e.CreateEvent(ctx, spec)), engine.ErrEventDeleted)
+	wantIs(t, "the creation", errOf(e.CreateEvent(ctx, spec)), engine.ErrEventDeleted)
 	must(e.CreateEvent(ctx, eventAt("hall", 1)))(t)
 	noError(t, e.DeleteEvent(ctx, deletion))
 	must(e.Event(ctx, deletion.EventID))(t)

@@ -29,7 +29,15 @@ func (eng *Engine) CreateEvent(ctx context.Context, spec EventSpec) (Event, erro
 	if err := e.check(ctx); err != nil {
 		return Event{}, err
 	}
-	created, warnings, err := e.events.Create(ctx, (*settings.Spec)(&spec), idempotencyKey(ctx, "", spec.IdempotencyKey))
+
+	var created *settings.Settings
+	var warnings []chart.Problem
+	key := idempotencyKey(ctx, "", spec.IdempotencyKey)
+	request := []any{spec, spec.OnsaleLocal, spec.OffsaleLocal, spec.WithoutWaitingRoom, spec.AllowGuessable} // its JSON lacks these fields
+	err := txn.Once(ctx, e.replicas, key, request, func(ctx context.Context) (err error) {
+		created, warnings, err = e.events.Create(ctx, (*settings.Spec)(&spec), key)
+		return err
+	})
 	if err != nil {
 		return Event{}, err
 	}
@@ -257,12 +265,15 @@ func (eng *Engine) DeleteEvent(ctx context.Context, r EventDeletion) error {
 	if err := e.checkReady(ctx, input.Required("event_id", r.EventID != ""), input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey)); err != nil {
 		return err
 	}
-	if ref, _, err := e.find(ctx, catalog.EventID(r.EventID)); err == nil { // else it may be a retry, which Delete recognizes
-		if err := e.checkSiteIsEmpty(ctx, ref); err != nil {
-			return err
+	key := idempotencyKey(ctx, "delete event", r.IdempotencyKey)
+	return txn.Once(ctx, e.replicas, key, r, func(ctx context.Context) error {
+		if ref, _, err := e.find(ctx, catalog.EventID(r.EventID)); err == nil { // else it may be a retry, which Delete recognizes
+			if err := e.checkSiteIsEmpty(ctx, ref); err != nil {
+				return err
+			}
 		}
-	}
-	return e.events.Delete(ctx, r.EventID, idempotencyKey(ctx, "delete event", r.IdempotencyKey))
+		return e.events.Delete(ctx, r.EventID, key)
+	})
 }
 
 // DeletedEvent is the FeedItem.News of event.deleted.

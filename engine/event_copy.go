@@ -75,6 +75,7 @@ func (eng *Engine) CopyEvent(ctx context.Context, r EventCopy) (Event, error) {
 	if err := c.check(ctx); err != nil {
 		return Event{}, err
 	}
+	ctx = txn.Resumable(ctx) // only a retry with the same key can complete a copy whose step was rejected
 	id, err := c.create(ctx)
 	if err != nil {
 		return Event{}, err

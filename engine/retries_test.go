@@ -67,6 +67,25 @@ func TestRejectionOfAPrepaidMoveIsFinal(t *testing.T) {
 	wantRefusal(t, "once another request has the key", move("log", "A-1", "external", paidAtTheShop), engine.ErrIdempotencyMismatch)
 }
 
+func TestRejectedCreationAndDeletionStayRejected(t *testing.T) {
+	t.Parallel()
+	cfg := engine.Config{Dir: t.TempDir(), Groups: 1}
+	e, _ := open(t, cfg)
+	ctx := t.Context()
+	spec := engine.EventSpec{VenueID: "annex", EventDate: "2099-03-01", ChartID: "annex", IdempotencyKey: "first"}
+	deletion := engine.EventDeletion{EventID: "annex:2099-03-01", IdempotencyKey: "first"}
+	wantRefusal(t, "a missing chart", errOf(e.CreateEvent(ctx, spec)), engine.ErrUnknownChart)
+	wantRefusal(t, "a missing event", e.DeleteEvent(ctx, deletion), engine.ErrUnknownEvent)
+	putChart(t, e, "annex", smallChart(4))
+	noError(t, e.Snapshot(0))
+	e = reopen(t, e, cfg)
+
+	wantRefusal(t, "the late creation", errOf(e.CreateEvent(ctx, spec)), engine.ErrRemembered)
+	spec.IdempotencyKey = "second"
+	must(e.CreateEvent(ctx, spec))(t)
+	wantRefusal(t, "the late deletion", e.DeleteEvent(ctx, deletion), engine.ErrUnknownEvent)
+}
+
 // TestRejectionAndDelayedAttempt: whichever of the two the log has first decides about the other.
 func TestRejectionAndDelayedAttempt(t *testing.T) {
 	t.Parallel()

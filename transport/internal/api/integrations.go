@@ -20,14 +20,14 @@ func (a *API) integrationRoutes() []Route {
 		dispatch.Define("GET", webhooks, access.Make, scope.Venue, dispatch.ReadID("venue_id"), service.Webhooks, dispatch.Items).Costly(),
 		dispatch.Define("POST", webhooks, access.Make, newWebhookInScope, readNewWebhook, service.CreateWebhook, webhookCreated),
 		dispatch.Define("GET", webhook, access.Make, scope.Venue, readWebhookRef, service.Webhook, dispatch.OK).Costly(),
-		dispatch.Define("PATCH", webhook, access.Make, scope.Venue, readWebhookPatch, a.changeWebhook, dispatch.OK),
+		dispatch.Define("PATCH", webhook, access.Make, scope.Venue, readWebhookPatch, a.changeWebhook, dispatch.OK).Replaces(),
 		dispatch.Define("DELETE", webhook, access.Make, scope.Venue, readWebhookDeletion, dispatch.WithoutResult(service.DeleteWebhook), dispatch.NoContent),
 		dispatch.Define("POST", webhook+"/rotate-secret", access.Make, scope.Venue, readRotation, service.RotateSecret, withSecret),
 		dispatch.Define("GET", webhook+"/dead-letters", access.Make, scope.Venue, readDeadLetterQuery, service.DeadLetters, dispatch.OK).Costly(),
 		dispatch.Define("POST", webhook+"/dead-letters/retry", access.Make, scope.Venue, readDeadLetterChoice, service.RetryDeadLetters, messageCount),
 		dispatch.Define("POST", webhook+"/dead-letters/drop", access.Make, scope.Venue, readDeadLetterChoice, service.DropDeadLetters, messageCount),
 		dispatch.Define("GET", origins, access.Make, scope.Venue, dispatch.ReadID("venue_id"), service.Origins, dispatch.OK),
-		dispatch.Define("PUT", origins, access.Make, originsInScope, readOrigins, service.SetOrigins, dispatch.OK),
+		dispatch.Define("PUT", origins, access.Make, originsInScope, readOrigins, service.SetOrigins, dispatch.OK).Replaces(),
 	}
 }
 

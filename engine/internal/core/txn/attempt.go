@@ -33,7 +33,7 @@ var errEventGone = fmt.Errorf("%w: this request was applied to it before. For a 
 // Once runs write, and makes its rejection final for all attempts with the same key, and a request with the same JSON. write must
 // itself recognize the retry of a request that has succeeded.
 func Once(ctx context.Context, set *replicas.Set, key Key, request any, write func(context.Context) error) error {
-	if key.Value == "" {
+	if key.Value == "" || ctx.Value(resumableKey{}) != nil {
 		return write(ctx)
 	}
 	encoded, err := json.Marshal(request)

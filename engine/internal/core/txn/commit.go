@@ -52,7 +52,7 @@ func Commit[T any](ctx context.Context, op Op[T], explain func(*catalog.Event, *
 	}
 }
 
-// Resumable keeps Commit from remembering rejections. It is for the steps of a request that a retry with the same key must be able to
+// Resumable keeps Commit and Once from remembering rejections. It is for the steps of a request that a retry with the same key must be able to
 // complete.
 func Resumable(ctx context.Context) context.Context {
 	return context.WithValue(ctx, resumableKey{}, true)
