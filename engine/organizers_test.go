@@ -166,7 +166,7 @@ func TestQuotaHoldsForConcurrentCalls(t *testing.T) {
 	noError(t, create(won))
 	noError(t, errOf(e.CreateEvent(organizer(t, "club"), eventAt("club", 1))))
 	noError(t, e.DeleteEvent(ctx, engine.EventDeletion{EventID: fmt.Sprintf("arena:2099-01-%02d", won)}))
-	noError(t, create(20))
+	noError(t, create(19)) // the key of day 20 keeps its rejection
 	setQuota(t, e, "arena", quota.Seats, quota.Default)
 	noError(t, create(21))
 
