@@ -72,7 +72,7 @@ func TestGuestSecretSurvivesSnapshotAndRestore(t *testing.T) {
 	rotation := guest.Rotation{Overlap: time.Hour, IdempotencyKey: "k"}
 	must(boxoffice.Of(e).RotateGuestSecret(ctx, rotation))(t)
 	code := mailedCode(t, e, box, event)
-	restored, _ := restore(t, backupOf(t, e), engine.RestoreOptions{})
+	restored, _ := restore(t, backupOf(t, e), engine.RestoreOptions{Replace: true})
 	noError(t, e.Snapshot(0))
 	for _, e := range []*engine.Engine{restored, reopen(t, e, cfg)} {
 		must(boxoffice.Of(e).RotateGuestSecret(ctx, rotation))(t) // a second rotation would end Ann's token

@@ -346,7 +346,7 @@ func TestRestoreSendsOnlyQueuedMail(t *testing.T) {
 
 	r.box = new(enginetest.Mailbox)
 	cfg := engine.Config{Dir: filepath.Join(t.TempDir(), "restored"), Mail: r.box}
-	must(engine.Restore(ctx, bytes.NewReader(backup.Bytes()), cfg.Dir, engine.RestoreOptions{Live: true}))(t)
+	must(engine.Restore(ctx, bytes.NewReader(backup.Bytes()), cfg.Dir, engine.RestoreOptions{Replace: true}))(t)
 	r.e = start(t, cfg)
 	r.change(r.event, func(s *engine.EventSpec) { s.HoldSeconds = 100 }) // makes it look at all bookings
 	awaitSent(bob)

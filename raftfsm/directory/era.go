@@ -124,7 +124,7 @@ func (d *Directory) Names() (n ClusterNames) {
 }
 
 // Restored begins a new era at the time at, with a salt from seed. It forgets the old nodes, and all sessions, since some may
-// have been ended after the backup.
+// have been ended after the backup. The ancestry and the isolation must be those of the new cluster.
 func (d *Directory) Restored(seed [32]byte, at int64) error {
 	base, err := inventory.NextTokenBase(d.era.Base, at)
 	if err != nil {
@@ -137,6 +137,7 @@ func (d *Directory) Restored(seed [32]byte, at int64) error {
 	d.forgetCluster()
 	d.sessions = sessions{}
 	d.erasures.purged = nil
+	d.separateGuestSecret(seed, at)
 	return nil
 }
 

@@ -1,6 +1,10 @@
 package directory
 
 import (
+	"crypto/sha256"
+	"slices"
+	"time"
+
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
@@ -20,6 +24,38 @@ type GuestSecret struct {
 
 // GuestSecret returns nil until a guest or a message needs the secret.
 func (d *Directory) GuestSecret() *GuestSecret { return d.guestSecret }
+
+// copyOverlap is how long a copy accepts what its original has signed, in ms. It is the longest overlap of a rotation.
+const copyOverlap = int64(730 * 24 * time.Hour / time.Millisecond)
+
+// rotatedInIsolation is the Rotation of a signing key that an isolated copy has got. No buyer has a link that it has signed.
+var rotatedInIsolation = [16]byte([]byte("an isolated copy"))
+
+// separateGuestSecret gives a copy a signing key of its own, so that its tokens and links open nothing in the original. It goes on
+// accepting the original's, because buyers keep their links if the copy takes over the sale after all.
+func (d *Directory) separateGuestSecret(seed [32]byte, at int64) {
+	if d.guestSecret == nil {
+		return
+	}
+	next := *d.guestSecret
+	wasIsolated := next.Rotation == rotatedInIsolation
+	if isReplacement := d.era.Ancestry.At != 0; isReplacement && !wasIsolated {
+		return
+	}
+
+	if !wasIsolated {
+		next.Old = next.Signing
+		next.OldUntil = at + copyOverlap
+		next.Revision++
+	}
+	next.Signing = sha256.Sum256(slices.Concat([]byte("guest secret\x00"), seed[:], next.Signing[:]))
+	next.Created = at
+	next.Rotation = [16]byte{}
+	if d.era.Isolated {
+		next.Rotation = rotatedInIsolation
+	}
+	d.guestSecret = &next
+}
 
 // PutGuestSecret creates or rotates the secret.
 type PutGuestSecret struct {
