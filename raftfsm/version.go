@@ -119,7 +119,7 @@ func (n *Node) recordBarrier() {
 
 // passBarrier upgrades a group that has caught up, if it is older than opcode.Oldest. Every replica does so, because the
 // leader's jobs run only behind the barrier. The directory of a cluster does not wait here, since its members can only register once it
-// is ready.
+// is ready. A single node has no members whose registration would raise its directory's version, so that follows every release here.
 func (g *Group) passBarrier() error {
 	n := g.node
 	select {
@@ -127,7 +127,9 @@ func (g *Group) passBarrier() error {
 	case <-g.ctx.Done():
 		return g.ctx.Err()
 	}
+	isSingleDirectory := g.no == directoryGroup && n.cfg.Cluster == nil
 	switch {
+	case isSingleDirectory && g.Version() < ClusterVersion:
 	case g.Version() >= opcode.Oldest: // not CheckBarrier: a halted replica that resumes must come here again
 		return nil
 	case g.no != directoryGroup:

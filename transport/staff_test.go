@@ -71,7 +71,7 @@ func TestStaffSignInByMail(t *testing.T) {
 	h.get("/v1/sign-in").field("mail", true)
 	key := h.newKey(access.NewKey{Name: "former", Role: access.Admin})
 	id := h.post("/v1/staff", adaOnTheList, "Authorization: Bearer "+key.Secret).is(201).str("staff_id")
-	h.delete("/v1/keys/"+key.KeyID, h.admin).is(204)
+	h.delete("/v1/keys/"+key.KeyID+"?dependents=keep", h.admin).is(204)
 	h.get("/v1/staff", h.admin).count("items", 1).fields(fields{"items.0.staff_id": id, "items.0.email": "ada@example.org"})
 	first := h.sent(1)[0]
 	h.clock.Advance(24*time.Hour - time.Minute)

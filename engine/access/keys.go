@@ -70,6 +70,7 @@ type cluster interface {
 	Alone() bool
 	Groups() int
 	Reader(group int) *raftfsm.Replica
+	APIKey(ctx context.Context) apikey.ID
 	StaleFor(group int) time.Duration
 	AwaitFreshness(ctx context.Context, group int) error
 	CatchUp(ctx context.Context, group int, l replicas.Level) error
@@ -115,9 +116,9 @@ func (acc *Access) Create(ctx context.Context, request NewKey) (Created, error) 
 }
 
 // Revoke permanently invalidates a key. After it succeeds, no call with the key, its tokens or its sessions changes anything, on
-// any node. That needs a quorum in every group. It is idempotent, so retry it after an error. Errors: [ErrUnknownKey], consensus
-// errors.
-func (acc *Access) Revoke(ctx context.Context, keyID string) (Key, error) {
+// any node. That needs a quorum in every group. It is idempotent, so retry it after an error. Errors: *[DependentsError],
+// [ErrUnknownKey], consensus errors.
+func (acc *Access) Revoke(ctx context.Context, keyID string, dependents ...Dependents) (Key, error) {
 	a := serviceOf(acc)
 	if err := a.ready(ctx); err != nil {
 		return Key{}, err
@@ -126,12 +127,15 @@ func (acc *Access) Revoke(ctx context.Context, keyID string) (Key, error) {
 		return Key{}, ErrUnknownKey
 	}
 
-	if _, err := a.propose(ctx, &directory.RevokeKey{ID: keyID}); err != nil {
+	if err := a.endAccess(ctx, directory.OfKey, keyID, dependents); err != nil {
 		return Key{}, err
 	}
 	err := a.replicas.RevokeInGroups(ctx, apikey.Of(keyID))
 	if err == nil {
 		err = a.revokeSessionsInGroups(ctx, func(s *directory.Session) bool { return s.KeyID == keyID })
+	}
+	if err == nil {
+		err = a.revokeDependentsInGroups(ctx, dependents)
 	}
 	if err != nil {
 		return Key{}, replicas.MaybeApplied(err) // some groups may still accept the key through a node that is behind

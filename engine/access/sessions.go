@@ -185,12 +185,12 @@ func (acc *Access) SignOut(ctx context.Context, secret string) error {
 	if s == nil {
 		return err
 	}
-	return acc.RevokeSession(replicas.WithoutCaller(ctx), s.ID) // a retry comes from a session that is already revoked
+	return acc.RevokeSession(replicas.WithoutCaller(ctx), s.ID, KeepDependents) // a retry comes from a session that is already revoked
 }
 
 // RevokeSession ends a session or an unused link, with the guarantee of [Access.Revoke]. It is idempotent, so retry it after an
-// error. Errors: [ErrUnknownSession], consensus errors.
-func (acc *Access) RevokeSession(ctx context.Context, sessionID string) error {
+// error. Errors: *[DependentsError], [ErrUnknownSession], consensus errors.
+func (acc *Access) RevokeSession(ctx context.Context, sessionID string, dependents ...Dependents) error {
 	a := serviceOf(acc)
 	if !IsSessionID(sessionID) {
 		return ErrUnknownSession
@@ -198,13 +198,18 @@ func (acc *Access) RevokeSession(ctx context.Context, sessionID string) error {
 	if err := a.ready(ctx); err != nil {
 		return err
 	}
-	// Anyone with an ended session's cookie can repeat this call forever, so do not write a revocation twice.
-	if s, _ := a.session(sessionID); s == nil || s.Revoked == 0 { // on an error, the write below fails too
-		if _, err := a.propose(ctx, &directory.RevokeSession{ID: sessionID}); err != nil {
+
+	// Anyone with an ended session's cookie can repeat a sign-out forever, so do not write that twice.
+	s, _ := a.session(sessionID) // on an error, the write below fails too
+	if isRepeated := s != nil && s.Revoked != 0 && slices.Contains(dependents, KeepDependents); !isRepeated {
+		if err := a.endAccess(ctx, directory.OfSession, sessionID, dependents); err != nil {
 			return err
 		}
 	}
 	err := a.revokeSessionsInGroups(ctx, func(s *directory.Session) bool { return s.ID == sessionID })
+	if err == nil {
+		err = a.revokeDependentsInGroups(ctx, dependents)
+	}
 	return replicas.AfterSteps(1, err) // the directory's step has taken effect
 }
 

@@ -43,7 +43,7 @@ type NewStaff struct {
 	Venues []string
 	// SessionLength is that of the session which the first link starts. 0 means the default.
 	SessionLength time.Duration
-	// By is the caller, whose namespace has IdempotencyKey. Revoking that caller's key does not remove the person.
+	// By is the caller, whose namespace has IdempotencyKey.
 	By             *Identity
 	IdempotencyKey string
 }
@@ -216,19 +216,31 @@ func (a *service) tryStaffChange(ctx context.Context, change StaffChange) (*dire
 }
 
 // RemoveStaff removes a person. It ends their sessions and unused links, and those that they have made as an admin, with the
-// guarantee of [Access.Revoke]. Retry it after a consensus error. [ErrUnknownStaff] means that no session is left to end.
-func (acc *Access) RemoveStaff(ctx context.Context, staffID string) error {
+// guarantee of [Access.Revoke]. Retry it after a consensus error. [ErrUnknownStaff] means that nothing is left to end. Other error:
+// *[DependentsError].
+func (acc *Access) RemoveStaff(ctx context.Context, staffID string, dependents ...Dependents) error {
 	a := serviceOf(acc)
 	state, err := a.latestStaff(ctx)
-	if state.byID(staffID) != nil {
-		_, err = a.propose(ctx, &directory.RemoveStaff{ID: staffID})
-	} else if !state.hasSessions(staffID) { // an earlier attempt may have left sessions unrevoked
-		err = cmp.Or(err, ErrUnknownStaff)
-	}
 	if err != nil {
 		return err
 	}
-	return a.revokeStaffInGroups(ctx, &directory.Staff{ID: staffID})
+
+	// A person who is gone may have sessions that an earlier attempt has left unrevoked, and dependents.
+	var hasCreated bool
+	if err := a.view(func(d *directory.Directory) { hasCreated = d.IsFormerCreator(staffID) }); err != nil {
+		return err
+	}
+	if state.byID(staffID) == nil && !state.hasSessions(staffID) && !hasCreated {
+		return ErrUnknownStaff
+	}
+
+	if err := a.endAccess(ctx, directory.OfStaff, staffID, dependents); err != nil {
+		return err
+	}
+	if err := a.revokeStaffInGroups(ctx, &directory.Staff{ID: staffID}); err != nil {
+		return err
+	}
+	return replicas.AfterSteps(1, a.revokeDependentsInGroups(ctx, dependents))
 }
 
 // revokeStaffInGroups tells the groups about a person's revoked sessions, and spares those started since.

@@ -194,7 +194,7 @@ func (svc *Service) Webhooks(ctx context.Context, venueID string) ([]Webhook, er
 
 // id decodes WebhookID. If that is malformed, it returns the zero id, which no webhook has.
 func (r Ref) id() (id [10]byte) {
-	digits, ok := strings.CutPrefix(r.WebhookID, webhooks.WebhookPrefix)
+	digits, ok := strings.CutPrefix(r.WebhookID, publicid.WebhookPrefix)
 	if b, err := publicid.Encoding.DecodeString(digits); ok && err == nil && len(b) == len(id) {
 		copy(id[:], b)
 	}

@@ -47,6 +47,7 @@ type Directory struct {
 	profiles     []*Profile   // sorted by venue; never changed in place
 	staff        []*Staff     // in order of creation; never changed in place
 	formerStaff  []string     // the ids of the last MaxStaff who were removed; never changed in place
+	creations    []Creation   // never changed in place
 
 	chartLists chartLists
 

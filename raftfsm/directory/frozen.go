@@ -32,6 +32,7 @@ type Frozen struct {
 	Profiles     []*Profile
 	Staff        []*Staff
 	FormerStaff  []string
+	Creations    []Creation
 	Quotas       []SetQuota // by venue
 	Deletions    []Deletion
 	Tombstones   []Tombstones
@@ -64,6 +65,7 @@ func (d *Directory) Freeze() *Frozen {
 		Profiles:     d.profiles,
 		Staff:        d.staff,
 		FormerStaff:  d.formerStaff,
+		Creations:    slices.Clip(d.creations),
 	}
 }
 

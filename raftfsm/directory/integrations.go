@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/apikey"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
@@ -67,6 +68,11 @@ type Webhook struct {
 	Rotation    [16]byte // identifies the request that set Secret, to detect a retry
 	Created     int64    // unix ms
 	Revision    uint32   // from 1
+}
+
+// hasAccessOf reports whether the same receiver gets the same venues' bookings, signed with the same secret.
+func (w *Webhook) hasAccessOf(other *Webhook) bool {
+	return w.URL == other.URL && w.Secret == other.Secret && slices.Equal(w.OtherVenues, other.OtherVenues)
 }
 
 // Webhook returns a venue's webhook, or nil.
@@ -177,6 +183,7 @@ func (c *DeleteWebhook) apply(d *Directory, _ int64, _ *shard.Result) {
 		at := stored.indexOf(c.ID)
 		stored.Webhooks = slices.Concat(stored.Webhooks[:at], stored.Webhooks[at+1:])
 		stored.Changes++
+		d.forgetCreatorsOf(webhookID(c.ID))
 	}
 }
 
@@ -215,6 +222,13 @@ func (c *SetOrigins) apply(d *Directory, _ int64, out *shard.Result) {
 	}
 	stored.Origins = slices.Concat(stored.Origins[:at], own, rest)
 	stored.Changes++
+}
+
+// mayList reports whether a caller who is limited to some venues lists only origins that those have. The caller has been checked
+// before, but an origin may have been withdrawn since.
+func (d *Directory) mayList(caller apikey.ID, c *SetOrigins) bool {
+	venues := d.credential(caller).venues
+	return len(venues) == 0 || d.integrations.NewOrigin(venues, c.Origins) == ""
 }
 
 // NewOrigin returns the first of origins that none of the venues lists, or "".

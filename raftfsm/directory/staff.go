@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/apikey"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
@@ -36,12 +37,23 @@ type Staff struct {
 // Owns reports whether s is one of the person's sign-in links, or began as one.
 func (p *Staff) Owns(s *Session) bool { return s.Link && s.Subject == p.ID }
 
+// hasAccessOf reports whether the same mailbox gets the same permissions.
+func (p *Staff) hasAccessOf(other *Staff) bool {
+	return p.Email == other.Email && p.Role == other.Role && slices.Equal(p.Venues, other.Venues)
+}
+
 // Staff returns the staff list, in order of creation. The caller must not change it.
 func (d *Directory) Staff() []*Staff { return d.staff }
 
 // FormerStaff returns the ids of removed members of staff, whom neither a late retry nor a restore may bring back. The caller must
 // not change the slice.
 func (d *Directory) FormerStaff() []string { return d.formerStaff }
+
+// IsFormerCreator reports whether a removed member of staff has created any access.
+func (d *Directory) IsFormerCreator(staffID string) bool {
+	creator := apikey.Of(staffID)
+	return slices.Contains(d.formerStaff, staffID) && slices.ContainsFunc(d.creations, func(c Creation) bool { return c.Creator == creator })
+}
 
 func (d *Directory) findStaff(id string) int {
 	return slices.IndexFunc(d.staff, func(p *Staff) bool { return p.ID == id })
@@ -91,7 +103,7 @@ func (c *PutStaff) apply(d *Directory, now int64, out *shard.Result) {
 	case isNew:
 		d.staff = append(d.staff, new(c.Staff))
 	default:
-		if was := d.staff[at]; was.Email != c.Email || was.Role != c.Role || !slices.Equal(was.Venues, c.Venues) {
+		if was := d.staff[at]; !was.hasAccessOf(&c.Staff) {
 			d.sessions.revoke(now, was.Owns)
 		}
 		d.staff = slices.Clone(d.staff)

@@ -171,6 +171,8 @@ func restoreCommand(d *directory.Directory, h command.Head, c command.Command) e
 		if !d.RestoreSession(directory.Session(*c)) {
 			return fmt.Errorf("session %s is invalid or a duplicate", c.ID)
 		}
+	case *directory.PutCreations:
+		d.RestoreCreations(c)
 	case *directory.AuditChunk:
 		if !d.RestoreAudit(*c) {
 			return fmt.Errorf("the audit log cannot continue with record %d", c.First)

@@ -3,6 +3,7 @@ package machine
 import (
 	"encoding/binary"
 	"io"
+	"slices"
 
 	"github.com/cespare/xxhash/v2"
 
@@ -171,6 +172,9 @@ func writeCredentialsAndProfiles(frozen *directory.Frozen, out *entryWriter) {
 	}
 	for _, s := range frozen.Sessions {
 		out.entry(frozen.Time, (*directory.PutSession)(s))
+	}
+	for some := range slices.Chunk(frozen.Creations, directory.MaxCreations) {
+		out.entry(frozen.Time, &directory.PutCreations{List: some})
 	}
 	if frozen.Keyless != 0 {
 		out.entry(frozen.Time, &directory.NoteKeyless{At: frozen.Keyless})

@@ -107,7 +107,7 @@ func (m *Directory) Apply(now int64, e *command.Envelope, out *command.Result) b
 		*out = command.Refusal(now, apikey.ErrRevoked)
 		return directory.Applies(e.Cmd)
 	}
-	return m.Dir.Apply(now, e.Cmd, &out.Result)
+	return m.Dir.ApplyFor(e.APIKey, now, e.Cmd, &out.Result)
 }
 
 func (m *Directory) BeginEra(seed [32]byte, at int64) error { return m.Dir.Restored(seed, at) }

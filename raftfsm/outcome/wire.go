@@ -74,7 +74,7 @@ var Numbered = map[uint16]error{
 	474: boxoffice.ErrChangeOfLongHold, 475: boxoffice.ErrChangeOfChannel, 476: inventory.ErrTwoChannels,
 
 	420: inventory.ErrRemembered, 421: boxoffice.ErrBookingCancelled,
-	510: directory.ErrUnknownStaff, 511: directory.ErrStaffExists, 512: directory.ErrTooManyStaff,
+	510: directory.ErrUnknownStaff, 511: directory.ErrStaffExists, 512: directory.ErrTooManyStaff, 513: directory.ErrHasDependents,
 	520: boxoffice.ErrTypeNotOnSale, 521: boxoffice.ErrTypeSoldOut,
 	530: inventory.ErrNotAccepted, 531: waitroom.ErrNotWaiting, 532: waitroom.ErrTooManyChannels, 533: waitroom.ErrInUse,
 	590: inventory.ErrTourLimit, 591: inventory.ErrPromised, 592: inventory.ErrProductLimit,

@@ -220,6 +220,8 @@ paths:
         Replaces the list. Pages of these origins may call the API and open the websocket. Whatever key or token such a page sends
         counts only for [the venues that allow its origin](/docs/operations/security#origins-of-a-venue); at other venues the page
         sees only what is public.
+
+        Only a caller for all venues may add an origin. One that is limited to some venues gets 403 unless one of them lists it already.
       parameters: [*venue, {$ref: '#/components/parameters/IdempotencyKey'}]
       requestBody:
         required: true

@@ -15,6 +15,16 @@ tags:
 
     On a websocket, you can send the key in a [frame](/docs/api/live).
 
+    ## Dependents
+
+    The *dependents* of a key, a session or a member of staff are the keys, staff, sign-in links and webhooks that it has created, and
+    those that they have created in turn. Changing a webhook's URL, venues or secret, or a person's address, role or venues, counts as
+    creating. The caller of a revocation is not among them, nor is a link that ends anyway.
+
+    A revocation that would leave dependents gets 409 [`has_dependents`](/docs/api/errors#has_dependents) with their list, and changes
+    nothing. Repeat it with `dependents=keep` for a rotation, or with `dependents=revoke` after a leak. What you keep stays on record, so
+    you can list or revoke it later with the same request.
+
     ## Buyer tokens
 
     A shop signs tokens for its buyers with any JWT library, without calling Usher. Use the `HS256` algorithm, and set the `kid`
@@ -62,7 +72,7 @@ paths:
       summary: Create a key
       description: |
         The response contains the secrets, which cannot be retrieved again. To rotate a key without downtime, create a new key with
-        the same name, distribute it to everyone who has the old one, and then [revoke](#revoke-a-key) the old key.
+        the same name, distribute it to everyone who has the old one, and then [revoke](#revoke-a-key) the old key with `dependents=keep`.
       parameters:
       - {$ref: '#/components/parameters/OperatorThere'}
       requestBody:
@@ -95,9 +105,10 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/OperatorThere'}
       - {name: key_id, in: path, required: true, schema: {type: string}, example: key_d2f6k3x7q4ma}
+      - {$ref: '#/components/parameters/Dependents'}
       responses:
         '204': {description: The key is revoked}
-      x-errors: [unknown_key, not_found]
+      x-errors: [has_dependents, unknown_key, not_found]
   /v1/audit:
     get:
       operationId: audit
@@ -143,7 +154,22 @@ components:
       in: header
       description: 'Any value. Required only on the operations listener.'
       schema: {type: string, minLength: 1}
+    Dependents:
+      name: dependents
+      in: query
+      description: 'What becomes of its [dependents](/docs/api/keys#dependents). Required if there are any.'
+      schema: {type: string, enum: [keep, revoke]}
   schemas:
+    Dependent:
+      type: object
+      required: [kind, id, name, venues, created_at]
+      properties:
+        kind: {type: string, enum: [key, staff, session, webhook]}
+        id: {type: string, description: 'The `key_id`, `staff_id`, `session_id` or `webhook_id`.'}
+        name: {type: string, description: 'For staff the e-mail address, and for a webhook the URL.'}
+        role: {type: string, description: Absent for a webhook.}
+        venues: {type: array, items: {type: string}, description: Empty for all venues.}
+        created_at: {type: string, format: date-time}
     KeyRequest:
       type: object
       additionalProperties: false

@@ -38,7 +38,8 @@ info:
     **Authentication** uses [an API key, or a token](/docs/api/keys) that a shop signs for its buyer. The console uses
     [sessions](/docs/api/sessions). Until the first key is created, direct callers on the server's machine are trusted.
     A proxy that authenticates its callers can pass the holder in the
-    `Usher-Holder` header; the request can then read and cancel only that holder's [bookings](/docs/api/bookings#booking-ownership).
+    `Usher-Holder` header, which makes a request without a key that [buyer's](/docs/operations/security#roles-and-permissions). A key keeps its
+    role, and the header only [narrows](/docs/api/bookings#booking-ownership) the calls that list it.
     Operators can give the reason for a change in the `Usher-Reason` header, which is recorded in
     [the audit log](/docs/api/keys#read-the-audit-log).
 
@@ -369,7 +370,8 @@ components:
         expires_at: {type: string, format: date-time, description: 'With `not_extendable`: when the hold expires.'}
         max_hold_seconds: {type: integer, format: int64, description: 'With `not_extendable`: how long the hold may last in all. Absent for a waiting list offer.'}
         quota: {type: string, description: 'With `quota_exceeded`: the name of the quota.'}
-        total: {type: integer, format: int64, description: 'With `quota_exceeded`: what would count against the quota with this request.'}
+        total: {type: integer, format: int64, description: 'With `quota_exceeded`: what would count against the quota with this request. With `has_dependents`: how many there are.'}
+        dependents: {type: array, items: {$ref: '#/components/schemas/Dependent'}, description: 'With `has_dependents`: the newest 1,000 of them, newest first.'}
         quantity: {type: integer, format: int64, description: 'With `claim_size`: how many seats and places were requested.'}
         min_per_claim: {type: integer, format: int64, description: 'With `claim_size`: the minimum per claim.'}
         max_per_claim: {type: integer, format: int64, description: 'With `claim_size`: the maximum per claim.'}

@@ -178,9 +178,10 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/OperatorThere'}
       - {name: session_id, in: path, required: true, schema: {type: string}, example: ses_k5w2d7qj3xna}
+      - {$ref: '#/components/parameters/Dependents'}
       responses:
         '204': {description: The session has ended}
-      x-errors: [unknown_session, not_found]
+      x-errors: [has_dependents, unknown_session, not_found]
 components:
   parameters:
     Session:

@@ -84,15 +84,16 @@ paths:
       summary: Remove a member of staff
       description: |
         Also [revokes](/docs/api/sessions#revoke-a-session) the person's sessions and unused links, and those that they have created
-        as an admin. Keys and staff that they have added remain. The operation needs a quorum in every group. Retry it until it
-        succeeds or returns `unknown_staff`, which means that no session is left.
+        as an admin. The operation needs a quorum in every group. Retry it until it succeeds or returns `unknown_staff`, which means
+        that nothing is left to end.
       parameters:
       - {$ref: '#/components/parameters/OperatorThere'}
       - {name: staff_id, in: path, required: true, schema: {type: string}, example: stf_5d1c07a9e3b2f8406c7a91de}
       - {$ref: '#/components/parameters/IdempotencyKey'}
+      - {$ref: '#/components/parameters/Dependents'}
       responses:
         '204': {description: The person is removed and signed out}
-      x-errors: [unknown_staff, not_found]
+      x-errors: [has_dependents, unknown_staff, not_found]
 components:
   schemas:
     StaffMember:

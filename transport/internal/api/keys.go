@@ -15,7 +15,7 @@ func (a *API) KeyRoutes() []Route {
 	return []Route{
 		dispatch.Define("GET", "/v1/keys", access.Govern, scope.None, dispatch.ReadNothing, a.listKeys, dispatch.Items).Costly(),
 		dispatch.Define("POST", "/v1/keys", access.Govern, scope.None, readNewKey, a.Backend.Keys.Create, keyCreated),
-		dispatch.Define("DELETE", "/v1/keys/{key_id}", access.Govern, scope.None, readKeyID, a.revokeKey, dispatch.NoContent),
+		dispatch.Define("DELETE", "/v1/keys/{key_id}", access.Govern, scope.None, dispatch.ReadRevocation("key_id"), a.revokeKey, dispatch.NoContent),
 		dispatch.Define("GET", "/v1/audit", access.Govern, scope.None, readAuditQuery, a.Backend.Keys.Audit, dispatch.OK).Costly(),
 	}
 }
@@ -50,13 +50,8 @@ func keyCreated(k access.Created) Response {
 	return res
 }
 
-func readKeyID(c *Request) string {
-	c.IdempotencyKey() // checked, but not used: revoking twice changes nothing
-	return c.Path("key_id")
-}
-
-func (a *API) revokeKey(ctx context.Context, keyID string) (dispatch.None, error) {
-	_, err := a.Backend.Keys.Revoke(ctx, keyID)
+func (a *API) revokeKey(ctx context.Context, r dispatch.Revocation) (dispatch.None, error) {
+	_, err := a.Backend.Keys.Revoke(ctx, r.ID, r.Dependents)
 	return dispatch.None{}, err
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/quota"
@@ -38,6 +39,7 @@ func withExtra(p *Problem) *Problem {
 	var exceeded *quota.Error
 	var foreign *invalid.ForeignTicketError
 	var booked *engine.AlreadyBookedError
+	var dependents *access.DependentsError
 	switch err := p.Cause; {
 	case errors.Is(err, engine.ErrTicketLost):
 		p.Title = "The ticket was lost in a restore"
@@ -123,6 +125,8 @@ func withExtra(p *Problem) *Problem {
 		if missing.Rule.PerNeeded > 0 {
 			p.Extra["per_needed"] = missing.Rule.PerNeeded
 		}
+	case errors.As(err, &dependents):
+		p.Extra = map[string]any{"dependents": dependents.Dependents, "total": dependents.Total}
 	case errors.As(err, &exceeded):
 		p.Extra = map[string]any{"quota": exceeded.Quota, "limit": exceeded.Limit, "total": exceeded.Total}
 	case errors.As(err, &saleOver):

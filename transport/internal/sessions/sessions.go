@@ -61,7 +61,7 @@ func (s *Service) AdminRoutes(consoleAt func(*dispatch.Request) string) []dispat
 	return append(s.staffRoutes(),
 		dispatch.Define("GET", "/v1/sessions", access.Govern, scope.None, dispatch.ReadNothing, ifAvailable(s, list), dispatch.Items).Costly(),
 		dispatch.Define("POST", "/v1/sessions", access.Govern, scope.None, readLink, ifAvailable(s, s.createLink), linkCreated).Long(),
-		dispatch.Define("DELETE", "/v1/sessions/{session_id}", access.Govern, scope.None, readSessionID, ifAvailable(s, dispatch.WithoutResult(s.Access.RevokeSession)), dispatch.NoContent),
+		dispatch.Define("DELETE", "/v1/sessions/{session_id}", access.Govern, scope.None, dispatch.ReadRevocation("session_id"), ifAvailable(s, s.revokeSession), dispatch.NoContent),
 	)
 }
 
@@ -165,7 +165,6 @@ func linkCreated(l link) dispatch.Response {
 	return res
 }
 
-func readSessionID(c *dispatch.Request) string {
-	c.IdempotencyKey() // checked, but not used: revoking twice changes nothing
-	return c.Path("session_id")
+func (s *Service) revokeSession(ctx context.Context, r dispatch.Revocation) (dispatch.None, error) {
+	return dispatch.None{}, s.Access.RevokeSession(ctx, r.ID, r.Dependents)
 }

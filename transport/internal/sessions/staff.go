@@ -19,7 +19,7 @@ func (s *Service) staffRoutes() []dispatch.Route {
 		dispatch.Define("GET", all, access.Govern, scope.None, dispatch.ReadNothing, ifAvailable(s, list), dispatch.Items).Costly(),
 		dispatch.Define("POST", all, access.Govern, scope.None, s.readNewStaff, ifAvailable(s, s.Access.AddStaff), added),
 		dispatch.Define("PATCH", one, access.Govern, scope.None, readStaffChange, ifAvailable(s, s.Access.ChangeStaff), dispatch.OK),
-		dispatch.Define("DELETE", one, access.Govern, scope.None, readStaffID, ifAvailable(s, dispatch.WithoutResult(s.Access.RemoveStaff)), dispatch.NoContent),
+		dispatch.Define("DELETE", one, access.Govern, scope.None, dispatch.ReadRevocation("staff_id"), ifAvailable(s, s.removeStaff), dispatch.NoContent),
 	}
 }
 
@@ -47,16 +47,16 @@ func readStaffChange(c *dispatch.Request) access.StaffChange {
 		}
 		return new(body.Text(name))
 	}
-	change := access.StaffChange{StaffID: readStaffID(c), Email: ifGiven("email"), Name: ifGiven("name"), Role: (*access.Role)(ifGiven("role"))}
+	change := access.StaffChange{StaffID: c.Path("staff_id"), Email: ifGiven("email"), Name: ifGiven("name"), Role: (*access.Role)(ifGiven("role"))}
 	if body.Has("venues") {
 		change.Venues = new(readVenues(body))
 	}
+	c.IdempotencyKey() // checked, but not used: the same change has no effect the second time
 	return change
 }
 
-func readStaffID(c *dispatch.Request) string {
-	c.IdempotencyKey() // checked, but not used: the same change has no effect the second time
-	return c.Path("staff_id")
+func (s *Service) removeStaff(ctx context.Context, r dispatch.Revocation) (dispatch.None, error) {
+	return dispatch.None{}, s.Access.RemoveStaff(ctx, r.ID, r.Dependents)
 }
 
 // readLinkByMail does not let the request choose where the link leads. The mailer's configuration says that.

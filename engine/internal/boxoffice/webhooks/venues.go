@@ -15,11 +15,7 @@ import (
 
 const directoryGroup = 0
 
-const WebhookPrefix = "wh_"
-
-func WebhookID(w *directory.Webhook) string {
-	return WebhookPrefix + publicid.Encoding.EncodeToString(w.ID[:])
-}
+func WebhookID(w *directory.Webhook) string { return publicid.Webhook(w.ID) }
 
 // venueHooks are the receivers of the venues' webhooks at one moment. A webhook that changes gets a new receiver.
 type venueHooks struct {
