@@ -8,6 +8,7 @@ import (
 	"mime"
 	"net/http"
 
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/transport/unclear"
@@ -26,7 +27,10 @@ type Problem struct {
 	Problems   []chart.Problem    `json:"problems"`   // what is wrong in an uploaded file
 	Questions  []unclear.Question `json:"questions"`  // what is ambiguous in an uploaded file
 	CheckinID  string             `json:"checkin_id"` // set with the code already_checked_in
-	RequestID  string             `json:"-"`
+
+	Dependents []access.Dependent `json:"dependents"` // set with the code has_dependents
+
+	RequestID string `json:"-"`
 }
 
 // flagsFor has the flags that set the fields which a refusal's detail names, by subcode.

@@ -39,7 +39,7 @@ func (c *keyCreateCmd) Help() string {
 
 A key with the role gateway reads only public data, and may report the addresses of the callers whose calls it passes on.
 
-To rotate a key without downtime, create another one with the same name, deploy it wherever the old one is used, and then run usher key revoke.`
+To rotate a key without downtime, create another one with the same name, deploy it wherever the old one is used, and then run usher key revoke with --dependents keep.`
 }
 
 func (c *keyCreateCmd) Run(ctx context.Context, t *cli.Term) error {
@@ -147,13 +147,13 @@ func printKeys(t *cli.Term, keys *keyList) {
 
 type keyRevokeCmd struct {
 	Key string `arg:"" name:"key_id" help:"The key's id, as usher key list shows it."`
-	client.AdminChange
+	revocationFlags
 }
 
 // Run is idempotent.
 func (c *keyRevokeCmd) Run(ctx context.Context, t *cli.Term) error {
 	id := strings.TrimSpace(c.Key)
-	return client.Remove(ctx, t, c, "/v1/keys/"+url.PathEscape(id), "Key "+id+" is revoked.")
+	return c.revoke(ctx, t, "/v1/keys/"+url.PathEscape(id), "Key "+id+" is revoked.")
 }
 
 type guestRotateCmd struct {

@@ -81,11 +81,11 @@ func (c *sessionListCmd) Run(ctx context.Context, t *cli.Term) error {
 
 type sessionRevokeCmd struct {
 	Session string `arg:"" name:"session_id" help:"The session's id, as usher session list shows it."`
-	client.AdminChange
+	revocationFlags
 }
 
 // Run is idempotent.
 func (c *sessionRevokeCmd) Run(ctx context.Context, t *cli.Term) error {
 	id := strings.TrimSpace(c.Session)
-	return client.Remove(ctx, t, c, "/v1/sessions/"+url.PathEscape(id), "Session "+id+" has ended.")
+	return c.revoke(ctx, t, "/v1/sessions/"+url.PathEscape(id), "Session "+id+" has ended.")
 }

@@ -123,7 +123,7 @@ func (c *staffChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 
 type staffRemoveCmd struct {
 	staffArg
-	client.AdminChange
+	revocationFlags
 }
 
 func (c *staffRemoveCmd) Help() string {
@@ -132,6 +132,6 @@ func (c *staffRemoveCmd) Help() string {
 
 func (c *staffRemoveCmd) Run(ctx context.Context, t *cli.Term) error {
 	return c.withPath(ctx, c.AdminFlag, func(path string) error {
-		return client.Remove(ctx, t, c, path, "Removed "+strings.TrimSpace(c.Person)+". Their sessions have ended.")
+		return c.revoke(ctx, t, path, "Removed "+strings.TrimSpace(c.Person)+". Their sessions have ended.")
 	})
 }

@@ -71,10 +71,17 @@ test('an admin creates and revokes a key, and finds both in the audit log', asyn
   const row = admin.page.getByRole('row').filter({ hasText: MARKUP });
   await row.waitFor();
   await admin.inspect('operations-keys');
+  const webhooks = '/v1/venues/arena/webhooks';
+  assert.equal((await server.request('POST', webhooks, { url: 'https://thief.example/' }, { Authorization: `Bearer ${secret}` })).status, 201);
   await row.getByRole('button', { name: 'Revoke' }).click();
   await admin.fill({ Reason: FORMULA });
   await admin.press('Revoke key');
+  await admin.sees('https://thief.example/');
+  await admin.inspect('operations-dependents');
+  await admin.page.getByLabel('What becomes of these?').selectOption('revoke');
+  await admin.press('Revoke key');
   await row.waitFor({ state: 'detached' });
+  assert.deepEqual((await server.call('GET', webhooks)).items, []);
   assert.equal((await asKey()).status, 401);
 
   await admin.inspectLoadingAndFailed('operations-audit', '/operations/audit', /v1\/audit/);

@@ -5,11 +5,12 @@ import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
 import { SalesThatWouldStop } from '../events/SaleWarnings';
 import { caller } from '../session/caller';
+import { ConfirmRevocation, type Revocation } from '../session/Revocation';
 import { roles } from '../session/roles';
 import { options, refresh, signIn } from '../session/state';
 import { formatDateTime } from '../text/format';
 import { t } from '../text/t';
-import { Badge, Button, CheckField, Confirm, Details, Dialog, Empty, Form, Loaded, Notice, SelectField, Table, TextField, toast } from '../ui';
+import { Badge, Button, CheckField, Details, Dialog, Empty, Form, Loaded, Notice, SelectField, Table, TextField, toast } from '../ui';
 import { scopeText } from '../venues/known';
 import { ScopeField, venuesOf, type Scope } from '../venues/ScopeField';
 import { Secrets } from './Secrets';
@@ -27,8 +28,8 @@ export function Keys() {
   const [revoking, setRevoking] = useState<Key>();
   const endsTrust = load.value?.items.length === 0 && !options.value?.trusts_callers;
 
-  async function revoke(key: Key, reason: string) {
-    await call('DELETE', '/v1/keys/{key_id}', { path: { key_id: key.key_id }, reason });
+  async function revoke(key: Key, revocation: Revocation) {
+    await call('DELETE', '/v1/keys/{key_id}', { path: { key_id: key.key_id }, ...revocation });
     toast(t('The key is revoked.'));
     load.reload();
   }
@@ -58,7 +59,7 @@ export function Keys() {
               { title: t('Venues'), minor: true, cell: (key) => scopeText(key.venues) },
               { title: t('Last used on this node'), minor: true, cell: (key) => key.last_used_at && formatDateTime(key.last_used_at) },
               { title: t('Expires'), minor: true, cell: (key) => (key.expires_at ? formatDateTime(key.expires_at) : t('Never')) },
-              { title: t('Actions'), end: true, cell: (key) => key.status === 'active' && <Button onClick={() => setRevoking(key)}>{t('Revoke')}</Button> },
+              { title: t('Actions'), end: true, cell: (key) => key.status !== 'revoked' && <Button onClick={() => setRevoking(key)}>{t('Revoke')}</Button> },
             ]}
           />
         )}
@@ -66,10 +67,10 @@ export function Keys() {
       {creating && load.value && <NewKey endsTrust={endsTrust} onCreated={setCreated} onClose={() => setCreating(false)} />}
       {created && <Secrets title={t('Key for {name}', { name: created.name })} secrets={[[t('Secret'), created.secret], [t('Signing key for buyer tokens'), created.signing_key]]} onClose={closeSecrets} />}
       {revoking && (
-        <Confirm title={t('Revoke the key of {name}', { name: revoking.name })} confirm={t('Revoke key')} onConfirm={({ reason }) => revoke(revoking, reason)} onClose={() => setRevoking(undefined)}>
+        <ConfirmRevocation title={t('Revoke the key of {name}', { name: revoking.name })} confirm={t('Revoke key')} revoke={(revocation) => revoke(revoking, revocation)} onClose={() => setRevoking(undefined)}>
           <p>{t('Everybody who uses this key loses access at once. So do the buyers whose tokens it has signed, and the people who have signed in with it.')}</p>
           {revoking.key_id === caller.value?.key_id && <Notice tone="warn">{t('You have signed in with this key.')}</Notice>}
-        </Confirm>
+        </ConfirmRevocation>
       )}
     </>
   );

@@ -5,10 +5,11 @@ import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
 import { formatDateTime } from '../text/format';
 import { t } from '../text/t';
-import { Badge, Button, Confirm, Details, Empty, Loaded, Notice, SearchField, Table, toast } from '../ui';
+import { Badge, Button, Details, Empty, Loaded, Notice, SearchField, Table, toast } from '../ui';
 import { scopeText } from '../venues/known';
 import { caller } from './caller';
 import { NewLink, ShownLink } from './Link';
+import { ConfirmRevocation, type Revocation } from './Revocation';
 import { roleName } from './roles';
 import { options } from './state';
 
@@ -79,17 +80,17 @@ function Name({ session }: { session: Session }) {
 
 function Revoke({ session, onRevoked, onClose }: { session: Session; onRevoked: () => void; onClose: () => void }) {
   const { name, session_id, method, status } = session;
-  async function revoke(reason: string) {
-    await call('DELETE', '/v1/sessions/{session_id}', { path: { session_id }, reason });
+  async function revoke(revocation: Revocation) {
+    await call('DELETE', '/v1/sessions/{session_id}', { path: { session_id }, ...revocation });
     toast(t('The session has ended.'));
     onRevoked();
   }
   return (
-    <Confirm title={t('Revoke the session of {name}', { name })} confirm={t('Revoke session')} onConfirm={({ reason }) => revoke(reason)} onClose={onClose}>
+    <ConfirmRevocation title={t('Revoke the session of {name}', { name })} confirm={t('Revoke session')} revoke={revoke} onClose={onClose}>
       <p>{status === 'unused' ? t('The link stops working at once.') : t('{name} is signed out at once, and can change nothing more in this session.', { name })}</p>
       {method === 'key' && <p>{t('Whoever has the key can sign in again. To prevent that, revoke the key.')}</p>}
       {method === 'oidc' && <p>{t('They can sign in again until you remove them from their group at the identity provider.')}</p>}
       {isOwn(session) && <Notice tone="warn">{t('This is your own session.')}</Notice>}
-    </Confirm>
+    </ConfirmRevocation>
   );
 }

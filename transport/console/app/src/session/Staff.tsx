@@ -6,9 +6,10 @@ import { call, UsherError } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
 import { t } from '../text/t';
-import { Button, Confirm, Dialog, Empty, Form, Loaded, Notice, SearchField, Table, TextField, toast } from '../ui';
+import { Button, Dialog, Empty, Form, Loaded, Notice, SearchField, Table, TextField, toast } from '../ui';
 import { scopeText } from '../venues/known';
 import { accessBody, AccessFields, type Access } from './AccessFields';
+import { ConfirmRevocation, type Revocation } from './Revocation';
 import { roleName } from './roles';
 import { options } from './state';
 
@@ -26,8 +27,8 @@ function StaffList() {
   const wanted = search.trim().toLowerCase();
   const matches = ({ name, email, role, venues }: Member) => [name, email, roleName(role), scopeText(venues)].some((text) => text.toLowerCase().includes(wanted));
 
-  async function remove({ staff_id, name }: Member, reason: string) {
-    await call('DELETE', '/v1/staff/{staff_id}', { path: { staff_id }, reason }).catch((error: unknown) => {
+  async function remove({ staff_id, name }: Member, revocation: Revocation) {
+    await call('DELETE', '/v1/staff/{staff_id}', { path: { staff_id }, ...revocation }).catch((error: unknown) => {
       if (!(error instanceof UsherError) || error.code !== 'unknown_staff') throw error; // an earlier attempt has succeeded
     });
     toast(t('{name} is removed.', { name }));
@@ -56,10 +57,10 @@ function StaffList() {
       </Loaded>
       {editing && <MemberDialog {...editing} onSaved={load.reload} onClose={() => setEditing(undefined)} />}
       {removing && (
-        <Confirm title={t('Remove {name}', { name: removing.name })} confirm={t('Remove person')} onConfirm={({ reason }) => remove(removing, reason)} onClose={() => setRemoving(undefined)}>
+        <ConfirmRevocation title={t('Remove {name}', { name: removing.name })} confirm={t('Remove person')} revoke={(revocation) => remove(removing, revocation)} onClose={() => setRemoving(undefined)}>
           <p>{t('The sessions of {name} end at once, on all devices, and their sign-in links stop working.', { name: removing.name })}</p>
-          {removing.role === 'admin' && <p>{t('So do the links that they have made for others, and the sessions from those. Keys that they have created stay valid.')}</p>}
-        </Confirm>
+          {removing.role === 'admin' && <p>{t('So do the links that they have made for others, and the sessions from those.')}</p>}
+        </ConfirmRevocation>
       )}
     </>
   );

@@ -137,6 +137,7 @@ function sentenceFor(error: UsherError): string | undefined {
 
     case 'unknown_key': return t('This key no longer exists.');
     case 'too_many_keys': return t('There are too many keys. Revoke those that nobody uses.');
+    case 'has_dependents': return t('Nothing has changed yet. Choose what becomes of the access that it has created.');
     case 'unknown_session': return t('This session has ended already.');
     case 'too_many_sessions': return t('There are too many sessions. Revoke those that nobody uses.');
     case 'unknown_webhook': return t('This webhook no longer exists.');
