@@ -94,7 +94,7 @@ export { newKey } from './client/backoff.js';
  *
  * @typedef {object} ClientOptions
  * @property {string} [base]       the server's URL, such as `https://tickets.example.com`; default: the page's own server
- * @property {string} [holderId]   the holder for whom all calls are made. They then see and cancel only that holder's bookings
+ * @property {string} [holderId]   the holder for whom all calls are made. They then see only that holder's bookings, and a client without a key is then only that buyer
  * @property {string|(() => string|Promise<string>)} [token]  a buyer's token, or a function that returns a fresh one. The function is
  *   called again before the token expires, and after a rejection. The token determines the holder
  * @property {(error: UsherError) => void} [onTokenEnd]  called when the token has expired and `token` returns no fresh one
