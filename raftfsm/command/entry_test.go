@@ -262,6 +262,8 @@ func everyCommand() []Envelope {
 			ID: "re_1", Method: "stripe", PaymentID: "pi_1", Reason: "declined",
 		}},
 		{Cmd: &shard.EndFailedRefund{Event: 1, Number: 2, By: "ann", Reason: "cash"}},
+		{Cmd: &directory.PutCreations{List: []directory.Creation{{Creator: 1, Made: 1 << 60}}}},
+		{Cmd: &directory.EndAccess{Kind: directory.OfStaff, ID: "stf_a", Cascade: true, Caller: 1 << 60}},
 	}
 }
 

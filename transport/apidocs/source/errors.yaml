@@ -180,6 +180,13 @@ unknown_key:
   group: Callers
   cause: 'No key has this id.'
   do: 'List the keys with `GET /v1/keys`.'
+has_dependents:
+  status: 409
+  title: It has created access that would outlast it
+  group: Callers
+  cause: 'The key, session or member of staff has [dependents](/docs/api/keys#dependents), which `dependents` lists. Nothing is revoked yet.'
+  do: 'Repeat the request with `dependents=keep` or `dependents=revoke`.'
+  fields: {total: 1, dependents: [{kind: webhook, id: wh_0dqnxxkkn9pp3xps, name: 'https://shop.example/hook', venues: [metalist], created_at: '2026-12-24T10:00:00Z'}]}
 too_many_keys:
   status: 409
   title: There are too many keys
