@@ -64,7 +64,7 @@ func TestNamedHolderIsOnlyABuyer(t *testing.T) {
 
 		h.get(testEvent+"/tickets", namedBob).fails(403, "forbidden")
 		h.get("/v1/caller", namedBob).is(200).fields(fields{"trusted": false, "role": "buyer", "holder_id": "bob"})
-		h.get("/v1/keys", namedBob).fails(403, "forbidden")
+		h.get("/v1/keys", namedBob).fails(403, "forbidden").has("Usher-Holder", "holder_id")
 		h.get("/v1/keys", "Usher-Holder: ").invalid("Usher-Holder")
 		own := h.post("/v1/reservations", fmt.Sprintf(`{"event_id":%q,"seat_ids":["s2"]}`, testEventID), namedBob).is(201).str("hold_id")
 		h.get(h.payWith(own, `{"method":"sandbox"}`, namedBob).is(201).location(), namedBob).is(200)

@@ -302,7 +302,7 @@ tags:
     A request that names a holder, in the `Usher-Holder` header or as `holder_id`, can read and cancel only that holder's bookings.
     Other bookings return 404 [`unknown_booking`](/docs/api/errors#unknown_booking). If both are given, they must match. A request
     that names no holder is treated as an operator's, and sees all bookings of its key's venues. A
-    [buyer's token](/docs/api/keys#buyer-tokens) always names its holder, and cannot cancel.
+    [buyer's token](/docs/api/keys#buyer-tokens) always names its holder, and cannot cancel. Nor can a request with the header and without a key.
 paths:
   /v1/reservations/{hold_id}/confirm:
     post:

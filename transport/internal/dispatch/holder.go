@@ -54,6 +54,19 @@ func NamedBuyer(caller engine.Caller, named []string) (engine.Caller, error) {
 	return caller, nil
 }
 
+// explainNamedBuyer adds the way out to the refusal of a caller whom NamedBuyer has restricted. denied may be nil.
+func (r *Request) explainNamedBuyer(denied error) error {
+	if denied == nil {
+		return nil
+	}
+	identity := r.Caller.Identity
+	if identity.Role != access.Buyer || identity.KeyID != "" || r.Header.Values(HolderHeader) == nil {
+		return denied
+	}
+	return &problem.Problem{Kind: problem.Forbidden, Detail: HolderHeader + " makes a request without a key a buyer's, and a buyer may not do this: " +
+		"omit the header, and name the holder as holder_id"}
+}
+
 // HolderText returns the value of HolderHeader that names a holder.
 func HolderText(holder string) string { return "UTF-8''" + url.PathEscape(holder) }
 

@@ -110,7 +110,7 @@ func (p *Pipeline) checkCaller(r *Request, needs access.Right, exempt exemptions
 	if r.isOpenedByLink(exempt) {
 		return nil
 	}
-	return Authorize(ctx, r.Caller.Identity, needs)
+	return r.explainNamedBuyer(Authorize(ctx, r.Caller.Identity, needs))
 }
 
 type exemptions struct {
