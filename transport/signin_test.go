@@ -185,7 +185,9 @@ func TestHowSessionsEnd(t *testing.T) {
 			}
 			h.delete("/v1/sign-in", s.headers(own)...).is(204)
 		},
-		"revocation":      func(s signedIn, _ access.Created) { h.delete("/v1/sessions/"+s.id+"?dependents=keep", s.headers()...).is(204) },
+		"revocation": func(s signedIn, _ access.Created) {
+			h.delete("/v1/sessions/"+s.id+"?dependents=keep", s.headers()...).is(204)
+		},
 		"its key":         func(s signedIn, k access.Created) { h.delete("/v1/keys/"+k.KeyID, s.headers()...).is(204) },
 		"another sign-in": func(s signedIn, k access.Created) { h.signInWith("key", k.Secret, s.headers(own)...).is(201) },
 	} {

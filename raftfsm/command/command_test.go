@@ -78,7 +78,7 @@ func TestSinceFollowsFields(t *testing.T) {
 // TestForwarded checks that leaders accept all commands from other nodes, except those that only leaders propose, and only in groups
 // that can apply them.
 func TestForwarded(t *testing.T) {
-	own := []string{"Expire", "Tick", "Checksum", "Admit", "CreateCluster", "Membership", "AuditChunk", "AuditEntries", "AuditOrigin", "Deletion", "StoredFootprint", "Tombstones", "Request", "Skip", "Erasure", "ChartVersion", "Draft", "SetAncestry", "Isolate"}
+	own := []string{"Expire", "Tick", "Checksum", "Admit", "CreateCluster", "Membership", "AuditChunk", "AuditEntries", "AuditOrigin", "Deletion", "StoredFootprint", "Tombstones", "Request", "Skip", "Erasure", "ChartVersion", "Draft", "SetAncestry", "Isolate", "PutCreations"}
 	for _, op := range opcode.All() {
 		c := op.New()
 		name := reflect.TypeOf(c).Elem().Name()
