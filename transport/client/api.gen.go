@@ -192,6 +192,14 @@ const (
 	DeletionItemTypeEventDeleted DeletionItemType = "event.deleted"
 )
 
+// Defines values for DependentKind.
+const (
+	DependentKindKey     DependentKind = "key"
+	DependentKindSession DependentKind = "session"
+	DependentKindStaff   DependentKind = "staff"
+	DependentKindWebhook DependentKind = "webhook"
+)
+
 // Defines values for DisputeStatus.
 const (
 	DisputeStatusLost DisputeStatus = "lost"
@@ -1108,6 +1116,24 @@ const (
 // Defines values for SeatListParamsVersions.
 const (
 	SeatListParamsVersionsN1 SeatListParamsVersions = 1
+)
+
+// Defines values for RevokeKeyParamsDependents.
+const (
+	RevokeKeyParamsDependentsKeep   RevokeKeyParamsDependents = "keep"
+	RevokeKeyParamsDependentsRevoke RevokeKeyParamsDependents = "revoke"
+)
+
+// Defines values for RevokeSessionParamsDependents.
+const (
+	RevokeSessionParamsDependentsKeep   RevokeSessionParamsDependents = "keep"
+	RevokeSessionParamsDependentsRevoke RevokeSessionParamsDependents = "revoke"
+)
+
+// Defines values for RemoveStaffParamsDependents.
+const (
+	RemoveStaffParamsDependentsKeep   RemoveStaffParamsDependents = "keep"
+	RemoveStaffParamsDependentsRevoke RemoveStaffParamsDependents = "revoke"
 )
 
 // Defines values for TicketCodeParamsFormat.
@@ -2760,6 +2786,27 @@ type DeletionItem struct {
 
 // DeletionItemType defines model for DeletionItem.Type.
 type DeletionItemType string
+
+// Dependent defines model for Dependent.
+type Dependent struct {
+	CreatedAt time.Time `json:"created_at"`
+
+	// ID The `key_id`, `staff_id`, `session_id` or `webhook_id`.
+	ID   string        `json:"id"`
+	Kind DependentKind `json:"kind"`
+
+	// Name For staff the e-mail address, and for a webhook the URL.
+	Name string `json:"name"`
+
+	// Role Absent for a webhook.
+	Role string `json:"role,omitzero"`
+
+	// Venues Empty for all venues.
+	Venues []string `json:"venues"`
+}
+
+// DependentKind defines model for Dependent.Kind.
+type DependentKind string
 
 // Difference Presales are below `presales`. Below `channels` and a name, `key` is `true` for a new key, and `seats_added` and `seats_removed` are counts.
 type Difference struct {
@@ -5909,6 +5956,9 @@ type Problem struct {
 	// DeclineCode With `payment_declined`: the reason, if the buyer can act on it.
 	DeclineCode string `json:"decline_code,omitzero"`
 
+	// Dependents With `has_dependents`: the newest 1,000 of them, newest first.
+	Dependents []Dependent `json:"dependents,omitzero"`
+
 	// Detail A human-readable explanation.
 	Detail string `json:"detail"`
 
@@ -6043,7 +6093,7 @@ type Problem struct {
 	// Title A short summary, fixed for each `code`. It is the phrase of the HTTP status if the code says no more than that. Other codes have a more specific title than RFC 9457 recommends for `about:blank`.
 	Title string `json:"title"`
 
-	// Total With `quota_exceeded`: what would count against the quota with this request.
+	// Total With `quota_exceeded`: what would count against the quota with this request. With `has_dependents`: how many there are.
 	Total *int64      `json:"total,omitempty"`
 	Type  ProblemType `json:"type"`
 
@@ -9140,6 +9190,15 @@ type FeedParams struct {
 	WaitSeconds int64 `form:"wait_seconds" json:"wait_seconds,omitzero"`
 }
 
+// RevokeKeyParams defines parameters for RevokeKey.
+type RevokeKeyParams struct {
+	// Dependents What becomes of its dependents. Required if there are any.
+	Dependents RevokeKeyParamsDependents `form:"dependents" json:"dependents,omitzero"`
+}
+
+// RevokeKeyParamsDependents defines parameters for RevokeKey.
+type RevokeKeyParamsDependents string
+
 // FailedMailParams defines parameters for FailedMail.
 type FailedMailParams struct {
 	// After The `next` cursor from the previous page.
@@ -9195,6 +9254,24 @@ type FenceParams struct {
 	// Token The hold's `fencing_token` (the first event's, for a multi-event hold).
 	Token int64 `form:"token" json:"token"`
 }
+
+// RevokeSessionParams defines parameters for RevokeSession.
+type RevokeSessionParams struct {
+	// Dependents What becomes of its dependents. Required if there are any.
+	Dependents RevokeSessionParamsDependents `form:"dependents" json:"dependents,omitzero"`
+}
+
+// RevokeSessionParamsDependents defines parameters for RevokeSession.
+type RevokeSessionParamsDependents string
+
+// RemoveStaffParams defines parameters for RemoveStaff.
+type RemoveStaffParams struct {
+	// Dependents What becomes of its dependents. Required if there are any.
+	Dependents RemoveStaffParamsDependents `form:"dependents" json:"dependents,omitzero"`
+}
+
+// RemoveStaffParamsDependents defines parameters for RemoveStaff.
+type RemoveStaffParamsDependents string
 
 // StocksParams defines parameters for Stocks.
 type StocksParams struct {
@@ -10525,9 +10602,12 @@ func (c *Client) CreateKey(ctx context.Context, body KeyRequest, options ...Opti
 }
 
 // RevokeKey calls DELETE /v1/keys/{key_id}: revoke a key.
+// It takes [RevokeKeyParams] as an option.
 func (c *Client) RevokeKey(ctx context.Context, keyID string, options ...Option) error {
 	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/keys/{key_id}", ids: []string{keyID}}, options)
 }
+
+func (p RevokeKeyParams) apply(c *call) error { return c.addQuery(p) }
 
 // MailStatus calls GET /v1/mail: check whether mail is on.
 func (c *Client) MailStatus(ctx context.Context, options ...Option) (*MailStatusResult, error) {
@@ -10648,9 +10728,12 @@ func (c *Client) CreateSignInLink(ctx context.Context, body SignInLinkRequest, o
 }
 
 // RevokeSession calls DELETE /v1/sessions/{session_id}: revoke a session.
+// It takes [RevokeSessionParams] as an option.
 func (c *Client) RevokeSession(ctx context.Context, sessionID string, options ...Option) error {
 	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/sessions/{session_id}", ids: []string{sessionID}}, options)
 }
+
+func (p RevokeSessionParams) apply(c *call) error { return c.addQuery(p) }
 
 // SignOut calls DELETE /v1/sign-in: sign out.
 func (c *Client) SignOut(ctx context.Context, options ...Option) error {
@@ -10688,9 +10771,12 @@ func (c *Client) AddStaff(ctx context.Context, body StaffRequest, options ...Opt
 }
 
 // RemoveStaff calls DELETE /v1/staff/{staff_id}: remove a member of staff.
+// It takes [RemoveStaffParams] as an option.
 func (c *Client) RemoveStaff(ctx context.Context, staffID string, options ...Option) error {
 	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/staff/{staff_id}", ids: []string{staffID}, keyed: true}, options)
 }
+
+func (p RemoveStaffParams) apply(c *call) error { return c.addQuery(p) }
 
 // ChangeStaff calls PATCH /v1/staff/{staff_id}: change a member of staff.
 func (c *Client) ChangeStaff(ctx context.Context, staffID string, body StaffChange, options ...Option) (*StaffMember, error) {

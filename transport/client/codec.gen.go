@@ -664,6 +664,8 @@ func (v *Problem) decode(d *wire.Decoder) {
 			wire.ReadMap(&v.CountsLeft, d, wire.ReadInt)
 		case "decline_code":
 			wire.ReadString(&v.DeclineCode, d)
+		case "dependents":
+			wire.ReadList(&v.Dependents, d, (*Dependent).decode)
 		case "detail":
 			wire.ReadString(&v.Detail, d)
 		case "door":
@@ -1166,6 +1168,27 @@ func (v *ProblemConflicts) decode(d *wire.Decoder) {
 			wire.ReadString(&v.Status, d)
 		case "version":
 			wire.ReadPointer(&v.Version, d, wire.ReadInt)
+		default:
+			d.Unknown(name)
+		}
+	}
+}
+
+func (v *Dependent) decode(d *wire.Decoder) {
+	for name := range d.Fields() {
+		switch name {
+		case "created_at":
+			wire.ReadTime(&v.CreatedAt, d)
+		case "id":
+			wire.ReadString(&v.ID, d)
+		case "kind":
+			wire.ReadString(&v.Kind, d)
+		case "name":
+			wire.ReadString(&v.Name, d)
+		case "role":
+			wire.ReadString(&v.Role, d)
+		case "venues":
+			wire.ReadList(&v.Venues, d, wire.ReadString)
 		default:
 			d.Unknown(name)
 		}

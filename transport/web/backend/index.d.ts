@@ -402,7 +402,7 @@ export class Backend extends Connection {
     /** Create a key: `POST /v1/keys` */
     createKey(body: KeyRequest, o?: CallOptions): Promise<NewKey>;
     /** Revoke a key: `DELETE /v1/keys/{key_id}` */
-    revokeKey(key_id: string, o?: CallOptions): Promise<void>;
+    revokeKey(key_id: string, o?: CallOptions & Query<"revokeKey">): Promise<void>;
     /** Read the audit log: `GET /v1/audit` */
     audit(o?: CallOptions & Query<"audit">): Promise<AuditPage>;
     /** Identify the caller: `GET /v1/caller` */
@@ -422,7 +422,7 @@ export class Backend extends Connection {
     /** Create a one-time link: `POST /v1/sessions` */
     createSignInLink(body: SignInLinkRequest, o?: CallOptions): Promise<SignInLink>;
     /** Revoke a session: `DELETE /v1/sessions/{session_id}` */
-    revokeSession(session_id: string, o?: CallOptions): Promise<void>;
+    revokeSession(session_id: string, o?: CallOptions & Query<"revokeSession">): Promise<void>;
     /** List the staff: `GET /v1/staff` */
     staff(o?: CallOptions): Promise<{ items: StaffMember[]; }>;
     /** Add a member of staff: `POST /v1/staff` */
@@ -430,7 +430,7 @@ export class Backend extends Connection {
     /** Change a member of staff: `PATCH /v1/staff/{staff_id}` */
     changeStaff(staff_id: string, body: StaffChange, o?: WriteOptions): Promise<StaffMember>;
     /** Remove a member of staff: `DELETE /v1/staff/{staff_id}` */
-    removeStaff(staff_id: string, o?: WriteOptions): Promise<void>;
+    removeStaff(staff_id: string, o?: WriteOptions & Query<"removeStaff">): Promise<void>;
     /** List venues: `GET /v1/venues` */
     venues(o?: CallOptions & Query<"venues">): Promise<VenuePage>;
     /** Read a venue's profile: `GET /v1/venues/{venue_id}` */
@@ -546,6 +546,7 @@ export type DeadLetterChoice = Api["DeadLetterChoice"];
 export type DeadLetterPage = Api["DeadLetterPage"];
 export type DeletedEvent = Api["DeletedEvent"];
 export type DeletionItem = Api["DeletionItem"];
+export type Dependent = Api["Dependent"];
 export type Difference = Api["Difference"];
 export type Dispute = Api["Dispute"];
 export type DisputePage = Api["DisputePage"];

@@ -2747,8 +2747,10 @@ export interface components {
             max_hold_seconds?: number;
             /** With `quota_exceeded`: the name of the quota. */
             quota?: string;
-            /** With `quota_exceeded`: what would count against the quota with this request. */
+            /** With `quota_exceeded`: what would count against the quota with this request. With `has_dependents`: how many there are. */
             total?: number;
+            /** With `has_dependents`: the newest 1,000 of them, newest first. */
+            dependents?: components["schemas"]["Dependent"][];
             /** With `claim_size`: how many seats and places were requested. */
             quantity?: number;
             /** With `claim_size`: the minimum per claim. */
@@ -7076,6 +7078,18 @@ export interface components {
                 [key: string]: unknown;
             };
         };
+        Dependent: {
+            kind: "key" | "staff" | "session" | "webhook";
+            /** The `key_id`, `staff_id`, `session_id` or `webhook_id`. */
+            id: string;
+            /** For staff the e-mail address, and for a webhook the URL. */
+            name: string;
+            /** Absent for a webhook. */
+            role?: string;
+            /** Empty for all venues. */
+            venues: string[];
+            created_at: string;
+        };
         KeyRequest: {
             /** Identifies the key's owner. A replacement key should have the same name. */
             name: string;
@@ -7892,6 +7906,8 @@ export interface components {
         QueueTicket: string;
         /** Any value. Required only on the operations listener. */
         OperatorThere: string;
+        /** What becomes of its dependents. Required if there are any. */
+        Dependents: "keep" | "revoke";
         /** The id of the browser's session. */
         Session: string;
         /** Any value. */
@@ -10758,7 +10774,10 @@ export interface operations {
     };
     revokeKey: {
         parameters: {
-            query?: never;
+            query?: {
+                /** What becomes of its dependents. Required if there are any. */
+                dependents?: components["parameters"]["Dependents"];
+            };
             header?: {
                 /** Any value. Required only on the operations listener. */
                 "Usher-Operator"?: components["parameters"]["OperatorThere"];
@@ -10883,7 +10902,10 @@ export interface operations {
     };
     revokeSession: {
         parameters: {
-            query?: never;
+            query?: {
+                /** What becomes of its dependents. Required if there are any. */
+                dependents?: components["parameters"]["Dependents"];
+            };
             header?: {
                 /** Any value. Required only on the operations listener. */
                 "Usher-Operator"?: components["parameters"]["OperatorThere"];
@@ -10923,7 +10945,10 @@ export interface operations {
     };
     removeStaff: {
         parameters: {
-            query?: never;
+            query?: {
+                /** What becomes of its dependents. Required if there are any. */
+                dependents?: components["parameters"]["Dependents"];
+            };
             header?: {
                 /** Any value. Required only on the operations listener. */
                 "Usher-Operator"?: components["parameters"]["OperatorThere"];
