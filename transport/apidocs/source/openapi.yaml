@@ -91,6 +91,9 @@ info:
     request again, use a new key. A corrected request may keep its key. The retry of a buyer's request gets the `code` without the
     other fields. Claims and joining a waiting room are not logged, since a stray hold or place expires.
 
+    **Only Usher's own response counts.** The header `Usher-Cluster` [tells it from a proxy's](/docs/reference/backend-clients#proxies),
+    and [keeps a client to one cluster](/docs/reference/backend-clients#clusters).
+
     A rejection has the `outcome` `unknown` if it could not be logged, or if another attempt is still running. It has `applied` if an
     earlier attempt took effect, as when a deletion is retried.
 

@@ -157,7 +157,7 @@ test('calls go through the proxy that the environment names', async (t) => {
   const [server, proxy] = [await mock(t), await mock(t)];
   t.after(setGlobalProxyFromEnv({ HTTP_PROXY: proxy.base }));
   await clientOf([server]).reserve(wish('ada'));
-  assert.deepEqual([proxy.requests.map((request) => request.url), server.requests], [[`${server.base}/v1/reservations`], []]);
+  assert.deepEqual([proxy.requests.map((request) => request.url), server.requests.length], [[`${server.base}/v1/reservations`], 0]);
 });
 
 test('a server that is cut off, and still answers reads, is left', async (t) => {

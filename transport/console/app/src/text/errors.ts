@@ -45,7 +45,7 @@ function sentenceFor(error: UsherError): string | undefined {
     case 'origin_not_allowed': return t('The server does not accept requests from this address. Ask an admin.');
     case 'rate_limited': case 'overloaded': case 'idempotency_full': case 'idempotency_share_used': case 'too_many_subscriptions': return t('The server is busy. Wait a moment, and try again.');
     case 'starting': return t('The server is starting. Wait a moment, and try again.');
-    case 'no_quorum': case 'closing': case 'version_not_reached': return t('The server is not available at the moment. Try again shortly.');
+    case 'no_quorum': case 'closing': case 'wrong_cluster': case 'version_not_reached': return t('The server is not available at the moment. Try again shortly.');
     case 'halted': case 'damaged': return t('A part of the server has stopped working. Tell an admin.');
     case 'internal': return t('The server has failed.');
     case 'not_found': case 'method_not_allowed': case 'not_acceptable': case 'http_only': case 'upgrade_required': return t('This server does not offer that. Reload the page, or ask an admin.');
