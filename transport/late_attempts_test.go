@@ -119,6 +119,16 @@ func TestLateAttemptUndoesNoLaterChange(t *testing.T) {
 	h.get(profile).is(200).field("name", "New Hall")
 }
 
+func TestLateAttemptRestoresNoRole(t *testing.T) {
+	t.Parallel()
+	h := newServer(t)
+	person := "/v1/staff/" + h.post("/v1/staff", `{"email":"bo@example.org","name":"Bo","role":"viewer"}`).is(201).str("staff_id")
+	h.patch(person, `{"role":"admin"}`, lateKey).is(200)
+	h.patch(person, `{"role":"viewer"}`).is(200)
+	h.patch(person, `{"role":"admin"}`, lateKey).fails(409, "superseded")
+	h.get("/v1/staff").is(200).field("items.0.role", "viewer")
+}
+
 func TestLateAttemptSparesANewEventWithTheSameID(t *testing.T) {
 	t.Parallel()
 	h := newServer(t, noEvent)

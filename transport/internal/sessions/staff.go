@@ -18,7 +18,7 @@ func (s *Service) staffRoutes() []dispatch.Route {
 	return []dispatch.Route{
 		dispatch.Define("GET", all, access.Govern, scope.None, dispatch.ReadNothing, ifAvailable(s, list), dispatch.Items).Costly(),
 		dispatch.Define("POST", all, access.Govern, scope.None, s.readNewStaff, ifAvailable(s, s.Access.AddStaff), added),
-		dispatch.Define("PATCH", one, access.Govern, scope.None, readStaffChange, ifAvailable(s, s.Access.ChangeStaff), dispatch.OK),
+		dispatch.Define("PATCH", one, access.Govern, scope.None, readStaffChange, ifAvailable(s, s.Access.ChangeStaff), dispatch.OK).Replaces(),
 		dispatch.Define("DELETE", one, access.Govern, scope.None, dispatch.ReadRevocation("staff_id"), ifAvailable(s, s.removeStaff), dispatch.NoContent),
 	}
 }
