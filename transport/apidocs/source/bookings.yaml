@@ -800,6 +800,7 @@ paths:
         refunded. The [ledger](#the-ledger) shows the refund's amount and progress.
 
         To charge a cancellation fee, send it as `keep`. With `"refund": false`, you keep all that would have been refunded.
+        If the booking is already cancelled, it is too late to keep money or write units off, and the response is 409 `booking_changed`.
 
         If any seat is not part of the booking, the request fails with 400 [`bad_request`](/docs/api/errors#bad_request) and nothing
         is cancelled. Use `event_ids` to cancel [nights](#nights-of-a-booking).
@@ -1364,7 +1365,7 @@ components:
         event_id: {$ref: '#/components/schemas/EventID'}
         seat_ids: {type: array, items: {type: string}, description: 'Excludes cancelled seats. A fully cancelled booking lists the last seats it had.'}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, description: 'Places in standing areas, if any.'}
-        counts: {type: object, additionalProperties: {type: integer, format: int64}, description: 'Of a stock: `areas` by item. Its units have no `tickets`.'}
+        counts: {type: object, additionalProperties: {type: integer, format: int64}, description: 'The units of all its stocks together, by item. They have no `tickets`.'}
         items: {type: array, items: {$ref: '#/components/schemas/HoldItem'}, description: 'The per-event parts of a multi-event booking. Also present for a single event if the request used `fencing_tokens`.'}
         series: {type: string, description: 'Set if the booking''s [nights](#nights-of-a-booking) can change alone, or be exchanged.'}
         package: {type: string, description: 'The [package](/docs/api/seasons) that was sold.'}
@@ -1674,7 +1675,7 @@ components:
         counts:
           type: object
           minProperties: 1
-          description: 'For a cancellation: the short form of `areas`, as units by item. A part of a stock''s booking needs an `Idempotency-Key`.'
+          description: 'For a cancellation: the short form of `areas`, as units by item. Like `areas`, it needs an [`Idempotency-Key`](/docs/api/#idempotency).'
           additionalProperties: {type: integer, format: int64, minimum: 1, maximum: 1000}
         ticket_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000, description: More tickets to select.}
         event_ids: {type: array, items: {$ref: '#/components/schemas/EventID'}, minItems: 1, maxItems: 64, description: 'The [nights](#nights-of-a-booking) that are meant. Alone, it selects all their tickets.'}

@@ -78,7 +78,7 @@ info:
     | cancel some tickets or units, move, resell, reissue, refund or pay out, block places, adjust a stock | is remembered for as long as the event exists, if the write has taken effect. It is required for an adjustment, for a block in a stock, and for a change that names a number of a booking's places or units. For places, `if_revision` will do instead |
     | create an event | returns the same event indefinitely, or 409 [`event_deleted`](/docs/api/errors#event_deleted) for 24 hours after its deletion. A different key, or none, gets 409 [`event_exists`](/docs/api/errors#event_exists) |
     | delete an event, a chart or a draft | is remembered for 24 hours, so a retry does not delete a new one with the same id |
-    | store a chart, or set a package, a waiting room, a venue's profile or its quota | is remembered for 24 hours. A retry that would undo a later change gets 409 [`superseded`](/docs/api/errors#superseded) |
+    | store a chart, change a webhook or a member of staff, or set a package, a waiting room, or a venue's profile, origins or quota | is remembered for 24 hours. A retry that would undo a later change gets 409 [`superseded`](/docs/api/errors#superseded) |
     | a buyer's requests to a waiting room | is accepted but not needed |
 
     A retry gets the original status and ids whatever has changed since: seats that were renamed or removed, prices, vouchers, ticket
@@ -327,7 +327,8 @@ components:
             Tells apart some causes of one `code`, so that an application need not read `detail`. Later releases may add values. With
             `starting`, `old_nodes` means that the request must wait for an upgrade. With `bad_request`, a change of a booking can get
             `nothing_changes`, `seat_twice`, `not_of_booking`, `listed_for_resale`, `type_not_offered`, `other_currency`, `not_a_stay`,
-            `not_a_span`, `too_many_nights` and `too_many_tickets`, or `splits_table` and `night_over`, which `override` lifts.
+            `not_a_span`, `too_many_nights` and `too_many_tickets`, or `splits_table` and `night_over`, which `override` lifts. It also lifts
+            `drops_settings` and `releases_early`, of a change of an event. A code can be `guessable`, and a stay can have a `missing_night`.
             Settings and details can get `settings_too_long`, `ends_too_early`, `in_the_past`, `key_in_use`, `not_an_email` and `not_a_url`.
         limit: {type: integer, format: int64, description: 'The maximum body size in bytes, the maximum number of seats and places per holder or with a voucher, or the limit of a quota.'}
         event_id: {$ref: '#/components/schemas/EventID', description: 'The conflicting event. With `ticket_foreign`: the ticket''s own, if the caller may see it.'}
