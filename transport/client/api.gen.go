@@ -1645,7 +1645,7 @@ type Booking struct {
 	// Code A short code for people, such as `7K3QM-X9TD4`. Every booking has one.
 	Code string `json:"code,omitzero"`
 
-	// Counts Of a stock: `areas` by item. Its units have no `tickets`.
+	// Counts The units of all its stocks together, by item. They have no `tickets`.
 	Counts map[string]int64 `json:"counts,omitzero"`
 
 	// Disputes The chargebacks of the booking's payments, if any.
@@ -1886,7 +1886,7 @@ type CancelRequest struct {
 	// Areas The number of places per area. With `ticket_types`, the rest are tickets without a type.
 	Areas []AreaRequest `json:"areas,omitzero"`
 
-	// Counts For a cancellation: the short form of `areas`, as units by item. A part of a stock's booking needs an `Idempotency-Key`.
+	// Counts For a cancellation: the short form of `areas`, as units by item. Like `areas`, it needs an `Idempotency-Key`.
 	Counts map[string]int64 `json:"counts,omitzero"`
 
 	// EventIDs The nights that are meant. Alone, it selects all their tickets.
@@ -6080,7 +6080,8 @@ type Problem struct {
 	// Subcode Tells apart some causes of one `code`, so that an application need not read `detail`. Later releases may add values. With
 	// `starting`, `old_nodes` means that the request must wait for an upgrade. With `bad_request`, a change of a booking can get
 	// `nothing_changes`, `seat_twice`, `not_of_booking`, `listed_for_resale`, `type_not_offered`, `other_currency`, `not_a_stay`,
-	// `not_a_span`, `too_many_nights` and `too_many_tickets`, or `splits_table` and `night_over`, which `override` lifts.
+	// `not_a_span`, `too_many_nights` and `too_many_tickets`, or `splits_table` and `night_over`, which `override` lifts. It also lifts
+	// `drops_settings` and `releases_early`, of a change of an event. A code can be `guessable`, and a stay can have a `missing_night`.
 	// Settings and details can get `settings_too_long`, `ends_too_early`, `in_the_past`, `key_in_use`, `not_an_email` and `not_a_url`.
 	Subcode string `json:"subcode,omitzero"`
 
