@@ -83,7 +83,7 @@ func (watcher *Watcher) Next(ctx context.Context) (Delta, error) {
 func (w *eventWatcher) cursor() (c Cursor, err error) {
 	var epoch [16]byte
 	deleted := false
-	err = w.e.replicas.Reader(w.ref.Group).ViewOffice(func(o *boxoffice.Office) {
+	err = txn.Office(w.e.replicas, w.ref.Group, func(o *boxoffice.Office) {
 		facts := o.Seats().Facts(w.ref.No)
 		epoch = catalog.MapEpoch(facts.Epoch, o.IsCancelled(w.ref.No))
 		c.Version = facts.Version

@@ -145,7 +145,7 @@ func (w *allWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, err
 	var version uint64
 	var epoch [16]byte
 	cancelled := false
-	err := w.e.replicas.Reader(ev.Group).ViewOffice(func(o *boxoffice.Office) {
+	err := txn.Office(w.e.replicas, ev.Group, func(o *boxoffice.Office) {
 		facts := o.Seats().Facts(ev.No)
 		version = facts.Version
 		cancelled = o.IsCancelled(ev.No)
@@ -224,7 +224,7 @@ func (eng *Engine) Cursors(ctx context.Context) (map[string]Cursor, error) {
 	}
 	all := make(map[string]Cursor)
 	if _, err := e.replicas.EachRunningGroup(ctx, func(group int) error {
-		return e.replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
+		return txn.Office(e.replicas, group, func(o *boxoffice.Office) {
 			for no := range uint32(o.Seats().Events()) {
 				if ev := o.Seats().Facts(no); !ev.Deleted {
 					epoch := catalog.MapEpoch(ev.Epoch, o.IsCancelled(no))

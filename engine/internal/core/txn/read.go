@@ -152,3 +152,8 @@ func LookUp(event *catalog.Event, fn func(*shard.State)) error {
 func Group(set *replicas.Set, group int, fn func(*shard.State)) error {
 	return set.Reader(group).View(fn)
 }
+
+// Office is Group for a read that also needs the box office.
+func Office(set *replicas.Set, group int, fn func(*boxoffice.Office)) error {
+	return set.Reader(group).ViewOffice(fn)
+}
