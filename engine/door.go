@@ -152,7 +152,11 @@ func (e *instance) checkIn(ctx context.Context, ref *catalog.Event, r *CheckinRe
 			}
 
 			// The booking may also cover events in other logs, through which it may have been cancelled.
-			return cmd, checkOtherEvents(WithConsistency(ctx, Linearizable), ref, cmd.Ticket, cmd.Once)
+			err := checkOtherEvents(WithConsistency(ctx, Linearizable), ref, cmd.Ticket, cmd.Once)
+			if err != nil && reconsider != nil {
+				err = cmp.Or(reconsider(err), err) // which says why a pass does not admit
+			}
+			return cmd, err
 		},
 		Rejected: func(ref *catalog.Event, res *shard.Result) error {
 			if !errors.Is(res.Err, ErrTicketEnded) {
