@@ -49,15 +49,21 @@ func TestReceiptEqualsItsJSON(t *testing.T) {
 			o := newOwnCheckout(t, must(payment.NewExternal())(t))
 			ctx := t.Context()
 
-			// Only the idempotency key can recognize the retry of a rejection, since no booking has the reference.
 			gone := hold(t, o.Engine, o.event, "cheap")
 			noError(t, o.Release(ctx, engine.ReleaseRequest{HoldID: gone.HoldID}))
 			asJSON := engine.BookRequest{HoldID: gone.HoldID, PaymentMethod: tt.method, PaymentOptions: []byte(tt.json), IdempotencyKey: "book"}
 			typed := engine.BookRequest{HoldID: gone.HoldID, PaymentMethod: tt.method, Receipt: tt.receipt, IdempotencyKey: "book"}
 			wantIs(t, "as JSON", errOf(o.Book(ctx, asJSON)), engine.ErrRemembered)
 			wantIs(t, "typed", errOf(o.Book(ctx, typed)), engine.ErrHoldReleased)
-			typed.Receipt.Reference = "other"
-			wantIs(t, "another receipt", errOf(o.Book(ctx, typed)), engine.ErrIdempotencyMismatch)
+
+			// A success is final for its key, so the typed request must be the same one.
+			asJSON.HoldID = hold(t, o.Engine, o.event, "cheap").HoldID
+			typed.HoldID = asJSON.HoldID
+			sold := must(o.Book(ctx, asJSON))(t)
+			if again := must(o.Book(ctx, typed))(t); again.BookingID != sold.BookingID {
+				t.Errorf("the typed retry gets %+v", again)
+			}
+			must(o.CancelBooking(ctx, engine.CancelRequest{BookingID: sold.BookingID}))(t)
 
 			move := engine.MoveRequest{
 				BookingID: bookFor(t, o.Engine, "ada", o.event, "cheap").BookingID, Seats: map[string]string{"cheap": "dear"},
