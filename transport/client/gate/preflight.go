@@ -54,6 +54,3 @@ func (g *Gate) mayForwardPreflight(r *http.Request) bool {
 	g.preflightWarning.Do(func() { g.config.Logger.Warn("usher: " + preflightRefused) })
 	return false
 }
-
-const preflightRefused = "a CORS preflight was refused, because the room is full and its sender has no turn: if the site never responds to " +
-	"OPTIONS with a page, start the gate with --pass-preflights, or set Config.PassPreflights"

@@ -123,3 +123,6 @@ func (n notice) write(w http.ResponseWriter, link string) {
 	}
 	fmt.Fprintf(w, noticePage, n.title, n.text, html.EscapeString(link), tab)
 }
+
+const preflightRefused = "a CORS preflight was refused, because the room is full and its sender has no turn: if the site never responds to " +
+	"OPTIONS with a page, start the gate with --pass-preflights, or set Config.PassPreflights"
