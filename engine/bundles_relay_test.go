@@ -58,7 +58,9 @@ func TestFeedHasChangesInOtherGroups(t *testing.T) {
 func TestDoorHasNamesFromAnotherGroup(t *testing.T) {
 	t.Parallel()
 	e, refs, b := bookNamedNights(t)
-	ctx, office, night := t.Context(), boxoffice.Of(e), refs[1].ID
+	ctx := t.Context()
+	office := boxoffice.Of(e)
+	night := refs[1].ID
 	const attendee = "Mary Somerville"
 
 	if got := must(office.Guests(ctx, boxoffice.GuestQuery{EventID: night}))(t).Items[0]; got.Name != attendee || got.OrderReference != "order-1" {

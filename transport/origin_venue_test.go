@@ -146,7 +146,9 @@ func TestOrganizerCannotClaimAnOrigin(t *testing.T) {
 	t.Parallel()
 	h, claim := twoVenues(t)
 	const arenaPage, listed = "Origin: https://arena.example", `{"origins":["https://hall.example"]}`
-	admin, hall, arena := h.keyOf(access.Admin), h.keyOf(access.Shop, "hall", "annex"), h.keyOf(access.Shop, "arena")
+	admin := h.keyOf(access.Admin)
+	hall := h.keyOf(access.Shop, "hall", "annex")
+	arena := h.keyOf(access.Shop, "arena")
 
 	h.put("/v1/venues/hall/origins", `{"origins":["https://hall.example","https://arena.example"]}`, hall).fails(403, "forbidden").has("https://arena.example")
 	h.put("/v1/venues/arena/origins", listed, arena).fails(403, "forbidden")

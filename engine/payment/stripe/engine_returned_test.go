@@ -90,7 +90,8 @@ func TestReturnedRefundIsOwedUntilItIsPaidOut(t *testing.T) {
 		cursor := must(s.e.Feed(s.Context(), engine.FeedQuery{}))(s).Next
 
 		s.returnRefund(b.PaymentID, 0)
-		if b = s.wantOwed(b, 5000, 0); b.PaymentStatus != engine.PaymentRefunding {
+		b = s.wantOwed(b, 5000, 0)
+		if b.PaymentStatus != engine.PaymentRefunding {
 			s.Errorf("the payment is %s", b.PaymentStatus)
 		}
 		if changes := must(s.e.Feed(s.Context(), engine.FeedQuery{After: cursor}))(s).Items; len(changes) != 1 || changes[0].Booking.Owed == nil {
@@ -105,7 +106,8 @@ func TestReturnedRefundIsOwedUntilItIsPaidOut(t *testing.T) {
 		noError(s, s.payOut(b, 5000))
 		wantIs(s, "a second payout", s.payOut(b, 5000), engine.ErrBookingChanged)
 		s.advance(refundPoll)
-		if b = s.wantOwed(b, 0, 5000); b.PaymentStatus != engine.PaymentRefunded || b.Ledger.Entries[1].PaidOutBy != "ann" {
+		b = s.wantOwed(b, 0, 5000)
+		if b.PaymentStatus != engine.PaymentRefunded || b.Ledger.Entries[1].PaidOutBy != "ann" {
 			s.Errorf("the payment is %s with %+v", b.PaymentStatus, b.Ledger.Entries)
 		}
 	})
