@@ -25,8 +25,6 @@ import { pause } from './signals.js';
 
 /** @typedef {CallOptions & {idempotencyKey?: string}} WriteOptions  `idempotencyKey` makes a retry safe; by default, each call gets a new key */
 
-/** @typedef {import('./results.js').Result & {base?: string}} CallResult  A failure has the outcome of all attempts, and its server's URL */
-
 /** Only the buyer may decide to pay again after these errors. */
 const NOT_RETRIED = new Set(['payment_failed', 'payment_in_progress']);
 
@@ -44,7 +42,7 @@ export class Connection {
   #attempts;
   #timeout;
   #greeted;
-  /** @type {Promise<CallResult|undefined>|undefined} */
+  /** @type {Promise<import('./results.js').CallResult|undefined>|undefined} */
   #greeting;
 
   /** @param {BackendOptions} options */
@@ -96,7 +94,7 @@ export class Connection {
    * two clusters. Concurrent calls share one request.
    *
    * @param {AbortSignal|undefined} signal
-   * @returns {Promise<CallResult|undefined>} the failure, if no call can be sent now
+   * @returns {Promise<import('./results.js').CallResult|undefined>} the failure, if no call can be sent now
    */
   async #greet(signal) {
     signal?.throwIfAborted();
@@ -109,7 +107,7 @@ export class Connection {
   /**
    * Makes a read that fails with another cluster's key. Any other refusal, as by a router, leaves it to the first write to learn the name.
    *
-   * @returns {Promise<CallResult|undefined>}
+   * @returns {Promise<import('./results.js').CallResult|undefined>}
    */
   async #sendGreeting() {
     const attempts = this.#attempts + this.#cluster.size - 1; // isolated copies refuse the first round
@@ -121,7 +119,7 @@ export class Connection {
   /**
    * @param {import('./call.js').Call} call
    * @param {number} attempts
-   * @returns {Promise<CallResult>}
+   * @returns {Promise<import('./results.js').CallResult>}
    */
   async #retry(call, attempts) {
     const { signal } = call;

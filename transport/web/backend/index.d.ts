@@ -46,10 +46,6 @@ export type CallOptions = {
 export type WriteOptions = CallOptions & {
     idempotencyKey?: string;
 };
-/** A failure has the outcome of all attempts, and its server's URL */
-export type CallResult = import("./results.js").Result & {
-    base?: string;
-};
 
 /**
  * Signs a token that a buyer's browser uses to call Usher. It does not contact the server.

@@ -6,6 +6,7 @@ import { textOf } from './http.js';
  *
  * @typedef {{value?: any, failure?: Failure, cluster?: string}} Result  of an attempt. Calls may share a failure, so it is never changed.
  *   `cluster` is the value of CLUSTER_HEADER
+ * @typedef {Result & {base?: string}} CallResult  A failure has the outcome of all attempts, and its server's URL
  */
 
 /** It is in each of Usher's responses to a write, so it tells them from a proxy's. In a request, it names the cluster that may serve it. */

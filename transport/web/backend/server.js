@@ -34,7 +34,7 @@ export class Server {
   constructor(base, { key, fetch, combine }, identity, onSlow) {
     this.base = base;
     this.#headers = { accept: 'application/json', ...(key && { authorization: `Bearer ${key}` }) };
-    this.#downloads = fetchTransport(base, fetch ?? ((...args) => globalThis.fetch(...args)));
+    this.#downloads = fetchTransport(base, fetch ?? ((url, init) => globalThis.fetch(url, init)));
     this.#transport = fetch ? this.#downloads : nodeTransport(base);
     this.#combiner = combine ? new Combiner(this) : undefined;
     this.#identity = identity;

@@ -52,6 +52,7 @@ function sentenceFor(error: UsherError): string | undefined {
     case 'too_large': return t('This is too large for the server. Split it into smaller parts.');
     case 'unsupported_media_type': return t('The server cannot read this kind of file.');
     case 'body_timeout': return t('The connection is too slow. Try again.');
+    case 'superseded': return t('This was saved, but somebody has changed it again since. Reload to see how it is now.');
     case 'idempotency_mismatch': return t('An earlier attempt with other values has gone through. Check its result before you try again.');
     case 'precondition_failed': case 'settings_changed': case 'version_conflict': case 'chart_replaced': case 'draft_changed': return t('Somebody else has just changed this, so nothing was saved. Check it, and try again.');
     case 'quota_exceeded': return t('This would exceed a quota of the venue. Delete events or charts that you no longer need, or ask an admin to raise it.');
