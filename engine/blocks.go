@@ -67,7 +67,7 @@ func (eng *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, erro
 		// A retry with Areas would take further places, and one with Until might come after that time.
 		Idempotent: len(r.Areas) == 0 && r.Until == "",
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-			if err := r.checkKey(ctx, ref); err != nil {
+			if err := checkBlockKey(ctx, ref, &r); err != nil {
 				return nil, err
 			}
 			return blockCommand(&r, ref, key)
@@ -99,7 +99,7 @@ func (r *BlockRequest) checkChannel() error {
 	return input.CheckOptionalID("channel", r.Channel)
 }
 
-func (r *BlockRequest) checkKey(ctx context.Context, ref *catalog.Event) error {
+func checkBlockKey(ctx context.Context, ref *catalog.Event, r *BlockRequest) error {
 	if r.ChannelKey == "" || r.AllowGuessable {
 		return nil
 	}

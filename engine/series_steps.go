@@ -142,7 +142,7 @@ func blockStep(ctx context.Context, eng *Engine, ref *catalog.Event, r *SeriesCh
 }
 
 func previewBlock(ctx context.Context, night *catalog.Event, r *BlockRequest, result *NightResult) error {
-	if err := r.checkKey(ctx, night); err != nil {
+	if err := checkBlockKey(ctx, night, r); err != nil {
 		return err
 	}
 	cmd, err := restriction(r, night)
