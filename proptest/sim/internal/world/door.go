@@ -57,7 +57,7 @@ func (b *buyer) checkEnded(ticket engine.Ticket) {
 }
 
 func (b *buyer) scan(code, eventID, door string) error {
-	r := engine.CheckinRequest{Ticket: code, EventID: eventID, Door: door, IdempotencyKey: b.holder + "-" + door}
+	r := engine.CheckinRequest{Ticket: code, EventID: eventID, Door: door, IdempotencyKey: b.holder + "-" + door + "-" + code}
 	_, _, err := call(r.IdempotencyKey, audited(func(ctx context.Context, e *engine.Engine) (engine.Checkin, error) { return e.CheckIn(ctx, r) }))
 	return err
 }
