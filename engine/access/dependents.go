@@ -32,7 +32,7 @@ var ErrHasDependents = directory.ErrHasDependents
 // DependentsError lists what would outlast a revocation.
 type DependentsError struct {
 	Dependents []Dependent // the newest 1,000, newest first
-	Total      int
+	Total      int         // of all, also those that are not listed
 }
 
 const maxListedDependents = 1000

@@ -66,7 +66,7 @@ var layout = &spreadsheet.Layout{
 			Matters: spreadsheet.Varies, Could: "say which stock or night a line is for",
 		},
 		{
-			Header:  regexp.MustCompile(`\b(damaged|broken|defective|rejected|missing|short|back ?order(ed)?|defekt|bruch|beschadigt|fehlmenge|reliquat|manquants?|danados?)\b`),
+			Header:  regexp.MustCompile(`\b(damaged|broken|defective|rejected|missing|short|back ?order(ed)?|defekt|bruch|beschadigt|fehlmenge|reliquat|manquants?|danados?)\b`), // wording:keep
 			Matters: isNotZero, Could: "say that some units are not for sale",
 		},
 		{
