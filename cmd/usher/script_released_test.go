@@ -79,7 +79,7 @@ func correctionsOf(ts *testscript.TestScript, file string) map[string]bool {
 }
 
 // retriesAsBefore retries the claims in a file of testdata/released with their idempotency keys. Each must get the response that
-// the earlier release gave. The server has to be ready.
+// the earlier release gave, with the status that its hold has now. The server has to be ready.
 func retriesAsBefore(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 2 {
 		ts.Fatalf("usage: retries NAME FILE")
@@ -92,7 +92,7 @@ func retriesAsBefore(ts *testscript.TestScript, neg bool, args []string) {
 		var first struct {
 			Key, Admission string
 			Request        json.RawMessage
-			Response       any
+			Response       map[string]any
 		}
 		ts.Check(json.Unmarshal([]byte(line), &first))
 		req, err := http.NewRequest(http.MethodPost, ts.Getenv(args[0])+"/v1/reservations", bytes.NewReader(first.Request))
@@ -105,10 +105,19 @@ func retriesAsBefore(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Check(err)
 		var got any
 		ts.Check(errors.Join(json.NewDecoder(res.Body).Decode(&got), res.Body.Close()))
+		first.Response["status"] = holdStatus(ts, ts.Getenv(args[0]), first.Response["hold_id"].(string))
 		if lost := lostMembers("response", first.Response, got, nil); lost != nil {
 			ts.Fatalf("the retry of %s: %q\n%v", first.Request, lost, got)
 		}
 	}
+}
+
+func holdStatus(ts *testscript.TestScript, server, holdID string) string {
+	res, err := http.Get(server + "/v1/reservations/" + holdID)
+	ts.Check(err)
+	var hold struct{ Status string }
+	ts.Check(errors.Join(json.NewDecoder(res.Body).Decode(&hold), res.Body.Close()))
+	return hold.Status
 }
 
 // noDowntime changes the time files of data directories as if they had been written just now, on another machine.
