@@ -37,6 +37,7 @@ func createInn() {
 			s.VenueID = "inn"
 			s.Series = "inn"
 			s.EventDate = date
+			s.ShowTime = nightTime()
 		})
 	}
 	if script.Eviction {
@@ -48,6 +49,14 @@ func createInn() {
 	if script.Packages {
 		putPackage(inn[:2])
 	}
+}
+
+// nightTime returns the show time of a night. Only nights that have one may skip dates, as a stay from before the holiday does.
+func nightTime() string {
+	if script.Eviction {
+		return "15:00"
+	}
+	return ""
 }
 
 func (b *buyer) isStay() bool { return b.hold.Through != "" }

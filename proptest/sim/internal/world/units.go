@@ -40,7 +40,7 @@ func createLodge() {
 	})
 	create := func(date string) string {
 		return createUnaudited(engine.EventSpec{
-			VenueID: "lodge", Series: "lodge", ChartID: "lodge", EventDate: date, HoldSeconds: 3600, IdempotencyKey: "lodge-" + date,
+			VenueID: "lodge", Series: "lodge", ChartID: "lodge", EventDate: date, ShowTime: nightTime(), HoldSeconds: 3600, IdempotencyKey: "lodge-" + date,
 		})
 	}
 	if script.Eviction {
