@@ -75,8 +75,11 @@ func readLevels(ctx context.Context, addr, secret string) (l levels, _ error) {
 	var stock client.StockLevels
 	err = json.Unmarshal(text, &stock)
 	for item, name := range itemNames {
-		l.free[item] = int(stock.Items[name].Free)
-		l.sold[item] = int(stock.Items[name].Sold)
+		level := stock.Items[name]
+		l.free[item] = int(level.Free)
+		if level.Sold != nil { // only staff see it
+			l.sold[item] = int(*level.Sold)
+		}
 	}
 	return l, err
 }
