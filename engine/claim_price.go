@@ -199,7 +199,7 @@ func (c *claim) setPrice(ctx context.Context, part *claimPart, res *shard.Result
 	// Most holds cost the sum of their seats' prices. Hold.Price computes the breakdown if somebody asks for it.
 	if atListPrices && list.Seats != nil && len(h.Areas) == 0 {
 		for _, seat := range granted.Seats {
-			h.Amount.Amount += list.Seats[seat]
+			h.Amount.Amount += list.Seats()[seat]
 		}
 		h.Amount.Currency = list.Currency
 		h.price.usual = part.ref
@@ -242,7 +242,7 @@ func (c *claim) setListPriceOfSpan(granted []inventory.Granted, h *Hold) {
 	var prices []int64
 	for i := range granted {
 		if part := &c.parts[i]; !part.repeats {
-			prices = part.ref.Prices.Seats
+			prices = part.ref.Prices.Seats()
 		}
 		for _, seat := range granted[i].Seats {
 			h.Amount.Amount += prices[seat]

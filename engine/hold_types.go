@@ -304,7 +304,7 @@ func listPrice(events []*catalog.Event, seatID string) (sum int64) {
 		if i == 0 || ref.Chart != events[i-1].Chart {
 			seat, _ = ref.Chart.Find(seatID)
 		}
-		sum += ref.Prices.Seats[seat]
+		sum += ref.Prices.Seats()[seat]
 	}
 	return sum
 }

@@ -22,7 +22,6 @@ type PriceList struct {
 	Currency  string            // empty: nothing costs anything
 	// NeedsTerms means that every claim must carry terms: a price depends on more than the seat, or the settings are Narrowed.
 	NeedsTerms bool
-	Seats      []int64 // prices by seat, in minor units, of claims without terms; nil if nothing costs anything, or if a price depends on more
 	TypeLimits inventory.TypeLimits
 	// Unpriced lists the categories that lack a price although the event has prices. Only earlier releases accepted such settings.
 	Unpriced []string
@@ -31,6 +30,9 @@ type PriceList struct {
 	firstNight, laterNight func() *pricing.List
 	ByCategory             func() *settings.CategoryPrices
 	OfferRules             func() *inventory.OfferRules
+	// Seats returns the prices by seat, in minor units, of claims without terms. It is nil if the event has no prices, or if a price
+	// depends on more than the seat.
+	Seats func() []int64
 }
 
 func newPriceList(s *settings.Settings, c *chart.Index) *PriceList {
@@ -44,22 +46,26 @@ func newPriceList(s *settings.Settings, c *chart.Index) *PriceList {
 	p.NeedsTerms = !onlyByPlace || s.Narrowed
 
 	// With a price for each seat, a claim only adds numbers.
-	if p.Currency == "" || !onlyByPlace {
-		return p
+	if p.Currency != "" && onlyByPlace {
+		p.Seats = sync.OnceValue(func() []int64 { return pricesBySeat(s, c) })
 	}
-	p.Seats = make([]int64, c.Len())
+	return p
+}
+
+func pricesBySeat(s *settings.Settings, c *chart.Index) []int64 {
+	prices := make([]int64, c.Len())
 	for from, to := range c.CategoryRuns() {
 		amount := s.Prices[c.Category(from)].Amount
 		for seat := from; seat < to; seat++ {
-			p.Seats[seat] = amount
+			prices[seat] = amount
 		}
 	}
 	for id, price := range s.SeatPrices {
 		if n, ok := c.Find(id); ok {
-			p.Seats[n] = price.Amount
+			prices[n] = price.Amount
 		}
 	}
-	return p
+	return prices
 }
 
 // RefuseUnpriced returns an *invalid.FieldError if one of the seats or areas has no price.
@@ -168,11 +174,12 @@ func (p *PriceList) Sum(codes []uint32) (total pricing.Money, ok bool) {
 		return total, true
 	}
 	total.Currency = p.Currency
+	bySeat := p.Seats()
 	for _, code := range codes {
 		if area, quantity, isArea := inventory.SplitCode(code); isArea {
 			total.Amount += int64(quantity) * p.Prices[p.Chart.Areas()[area].Category].Amount
 		} else {
-			total.Amount += p.Seats[code]
+			total.Amount += bySeat[code]
 		}
 	}
 	return total, true
