@@ -70,7 +70,7 @@ func TestBuyerWhomAProxyNamesCannotConfirmOrAdjust(t *testing.T) {
 		h.post("/v1/events/shop/adjustments", `{"counts":{"socks":-1}}`, buyer, "Idempotency-Key: loss").fails(403, "forbidden")
 		h.get(shopStock+"/adjustments", buyer).fails(403, "forbidden")
 
-		h.get(shopStock+"?consistency=linearizable").is(200).fields(fields{"items.socks.free": 3, "items.socks.held": 2})
+		h.get(shopStock + "?consistency=linearizable").is(200).fields(fields{"items.socks.free": 3, "items.socks.held": 2})
 		h.confirm(hold, "order-1").is(201)
 	})
 }
