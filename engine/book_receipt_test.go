@@ -57,13 +57,15 @@ func TestReceiptEqualsItsJSON(t *testing.T) {
 			wantIs(t, "typed", errOf(o.Book(ctx, typed)), engine.ErrHoldReleased)
 
 			// A success is final for its key, so the typed request must be the same one.
-			asJSON.HoldID = hold(t, o.Engine, o.event, "cheap").HoldID
+			atThatPrice := must(o.CreateEvent(ctx, engine.EventSpec{
+				VenueID: "hall", ChartID: "hall", EventDate: "2099-05-02", Prices: map[string]engine.Money{"cheap": euros(4000), "dear": euros(5000)},
+			}))(t)
+			asJSON.HoldID = hold(t, o.Engine, atThatPrice.EventID, "cheap").HoldID
 			typed.HoldID = asJSON.HoldID
 			sold := must(o.Book(ctx, asJSON))(t)
 			if again := must(o.Book(ctx, typed))(t); again.BookingID != sold.BookingID {
 				t.Errorf("the typed retry gets %+v", again)
 			}
-			must(o.CancelBooking(ctx, engine.CancelRequest{BookingID: sold.BookingID}))(t)
 
 			move := engine.MoveRequest{
 				BookingID: bookFor(t, o.Engine, "ada", o.event, "cheap").BookingID, Seats: map[string]string{"cheap": "dear"},

@@ -215,3 +215,8 @@ func TestCopyHasBlocksAndVouchers(t *testing.T) {
 	h.delete(source + "/vouchers/LISTED").is(204)
 	h.post(source+"/copy", inDollars, "Idempotency-Key: k").is(201).field("unpublished", nil).field("areas.0.blocked", 5)
 }
+
+func TestChangeOfARunWarnsForEachNight(t *testing.T) {
+	h := newRun(t)
+	h.patch(runPath, `{"guest_checkout":true}`).is(200).fields(fields{"items.0.warnings.0.where": "guest_checkout", "items.2.warnings.0.where": "guest_checkout"})
+}
