@@ -5,11 +5,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"sync/atomic"
 
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
-	"github.com/hashicorp/raft-wal/types"
 
 	"github.com/usherhq/usher/raftfsm/disk"
 )
@@ -52,31 +50,6 @@ func (l *walLog) Purge(index uint64) error {
 		if first <= index {
 			return fmt.Errorf("the log segment that begins with entry %d has not been removed yet", first)
 		}
-	}
-	return err
-}
-
-// RecoverTail wraps the tail's writer so that Boundary can have it sealed early.
-func (f *walFiler) RecoverTail(info types.SegmentInfo) (types.SegmentWriter, error) {
-	w, err := f.Filer.RecoverTail(info)
-	if err != nil {
-		return nil, err
-	}
-	return &sealingWriter{w, info.ID, &f.sealBelow}, nil
-}
-
-// sealingWriter can seal its segment before it is full. raft-wal has no call for that, but begins a new segment whenever an
-// append leaves the tail sealed.
-type sealingWriter struct {
-	types.SegmentWriter
-	id        uint64
-	sealBelow *atomic.Uint64
-}
-
-func (w *sealingWriter) Append(entries []types.LogEntry) error {
-	err := w.SegmentWriter.Append(entries)
-	if err == nil && w.id < w.sealBelow.Load() {
-		_, err = w.ForceSeal()
 	}
 	return err
 }

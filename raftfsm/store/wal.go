@@ -33,7 +33,7 @@ func (s *Stores) openWAL(dir string, segmentBytes int, readOnly bool, cfg storeC
 		return err
 	}
 	meta.files = files
-	filer := &walFiler{Filer: segment.NewFiler(dir, files), failed: &meta.failed, logger: cfg.logger}
+	filer := &walFiler{Filer: segment.NewFiler(dir, files), dir: dir, failed: &meta.failed, logger: cfg.logger}
 	w, err := wal.Open(dir, wal.WithMetaStore(meta), wal.WithSegmentFiler(filer), wal.WithSegmentSize(segmentBytes), wal.WithLogger(cfg.logger))
 	files.endTracking(err != nil)
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 // walFiler is raft-wal's Filer, but remembers why Create failed, can seal a segment early for a Purger, and can postpone deletions.
 type walFiler struct {
 	*segment.Filer
+	dir       string
 	logger    hclog.Logger
 	failed    *firstError
 	sealBelow atomic.Uint64 // a segment with a lower id is sealed by its next append
@@ -28,7 +29,34 @@ func (f *walFiler) Create(info types.SegmentInfo) (types.SegmentWriter, error) {
 	if f.failed.set(err) != nil {
 		return nil, err
 	}
-	return &sealingWriter{w, info.ID, &f.sealBelow}, nil
+	return &tailWriter{w, info.ID, f}, nil
+}
+
+func (f *walFiler) RecoverTail(info types.SegmentInfo) (types.SegmentWriter, error) {
+	w, err := f.Filer.RecoverTail(info)
+	if err != nil {
+		return nil, err
+	}
+	return &tailWriter{w, info.ID, f}, nil
+}
+
+// tailWriter notes the appends that have zeros, and can seal its segment before it is full. raft-wal has no call for the latter,
+// but begins a new segment whenever an append leaves the tail sealed.
+type tailWriter struct {
+	types.SegmentWriter
+	id    uint64
+	filer *walFiler
+}
+
+func (w *tailWriter) Append(entries []types.LogEntry) error {
+	if err := w.SegmentWriter.Append(entries); err != nil {
+		return err
+	}
+	err := noteZeros(w.filer.dir, w.id, entries)
+	if err == nil && w.id < w.filer.sealBelow.Load() {
+		_, err = w.ForceSeal()
+	}
+	return err
 }
 
 func (f *walFiler) Delete(baseIndex, id uint64) error {

@@ -42,6 +42,7 @@ func TestWALTornSeal(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(whole, meta), before, 0o600); err != nil { // the rotation never reached the metadata
 		t.Fatal(err)
 	}
+	noError(t, os.Remove(filepath.Join(whole, walDirName, syncedName))) // nor was the append noted
 	next := filepath.Join(whole, walDirName, fmt.Sprintf("%020d-%016x.wal", 301, 1))
 	if err := os.Remove(next); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		t.Fatal(err)
@@ -169,10 +170,46 @@ func TestCorruptFrameHeaderIsNoTornAppend(t *testing.T) {
 
 func TestZerosInAnEntryExcuseNothingElse(t *testing.T) {
 	a := newLastAppend(t, true)
+	noError(t, os.Remove(filepath.Join(a.dir, walDirName, syncedName))) // as in the log of an earlier release
 	for what, at := range map[string]int{"the last entry": a.end - 100, "the checksum": a.end - 1} {
 		data := bytes.Clone(a.data)
 		data[at] ^= 3
 		a.wantRefusal(t, "two bits of "+what, data)
+	}
+}
+
+func TestCorruptEntryWithZerosIsRefused(t *testing.T) {
+	a := newLastAppend(t, true)
+	for at := a.start; at < a.start+4*sectorBytes; at += 23 {
+		data := bytes.Clone(a.data)
+		data[at] ^= 3
+		a.wantRefusal(t, fmt.Sprintf("two bits of byte %d", at), data)
+	}
+}
+
+// Only the last call of StoreLogs is cut short by the power loss.
+func TestTornAppendWithZerosIsDropped(t *testing.T) {
+	a := newLastAppend(t, true)
+	crashed := t.TempDir()
+	noError(t, os.CopyFS(crashed, os.DirFS(a.dir)))
+	s := mustOpen(t, a.dir, WAL)
+	mustStore(t, NewSealedLog(s.Log, nil, nil), []*raft.Log{testkit.Entry(7, strings.Repeat("\x00", 3*sectorBytes)+strings.Repeat("a", 3*sectorBytes))})
+	data, err := readSegment(a.path)
+	noError(t, err, s.Close())
+	clear(data[(len(data)/sectorBytes-2)*sectorBytes:][:sectorBytes])
+	noError(t, os.WriteFile(filepath.Join(crashed, walDirName, filepath.Base(a.path)), data, 0o600))
+
+	s = mustOpen(t, crashed, WAL)
+	defer testkit.Close(t, s)
+	wantRange(t, s.Log, 1, 6)
+}
+
+func TestOrdinaryAppendWritesOnlyItsSegment(t *testing.T) {
+	a := newLastAppend(t, false)
+	files, err := os.ReadDir(filepath.Dir(a.path))
+	noError(t, err)
+	if len(files) != 2 {
+		t.Errorf("want one segment and the list of segments, got %v", files)
 	}
 }
 

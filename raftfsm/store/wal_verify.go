@@ -89,7 +89,7 @@ func (m *walMeta) verifySegment(dir string, info types.SegmentInfo) error {
 	}
 
 	// The tail's end is torn or corrupt.
-	if !isTorn(data, end) {
+	if mayBeNoted(dir, info.ID, info.BaseIndex+entries) || !isTorn(data, end) {
 		if m.onCorruptEnd == nil {
 			return fmt.Errorf("%w, and may have been acknowledged. %s", corrupt, LostEndRemedy)
 		}
