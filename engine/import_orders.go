@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/usherhq/usher/engine/internal/boxoffice/imports"
+	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/raftfsm/command"
@@ -192,8 +192,8 @@ func (m *importer) awaitGroups(ctx context.Context, items []*importing) (groups 
 }
 
 // log returns the engine's groups, with the throttle of imports.
-func (m *importer) log() imports.Log {
-	log := imports.LogOf(m.e.replicas)
+func (m *importer) log() bookings.ImportLog {
+	log := bookings.ImportLogOf(m.e.replicas)
 	commit := log.Commit
 	log.Commit = func(ctx context.Context, group int, c command.Command) error {
 		return m.throttled(ctx, func() error { return commit(ctx, group, c) })

@@ -18,7 +18,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/boxoffice/erasures"
 	"github.com/usherhq/usher/engine/internal/boxoffice/events"
-	"github.com/usherhq/usher/engine/internal/boxoffice/imports"
 	"github.com/usherhq/usher/engine/internal/boxoffice/isolation"
 	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/renewals"
@@ -252,7 +251,7 @@ func (e *instance) startJobs() {
 		e.events.Watch(term, g.No())
 		e.erasures.ExpireContacts(term, g.No())
 		bookings.SettleResales(term, e.catalog, g.No())
-		imports.Start(term, e.replicas, e.cfg.Logger, g.No())
+		bookings.SettleImports(term, e.replicas, e.cfg.Logger, g.No())
 		renewals.Start(term, e.catalog, g.No())
 		e.events.KeepReconciled(term, g.No())
 		e.outbox.Start(term, g)

@@ -1,5 +1,5 @@
 // Package bookings implements what a box office does with a booking after the sale: find it ([Search]), show its [History], and
-// change it.
+// change it. It also settles the bookings that an import has reserved ([ImportLog]).
 //
 // All changes take the same steps, in [PlanChange]: select the tickets, compute the refund or the surcharge, and check the
 // event's rules. The result is one command for the log. A booking over several events of a series takes these steps for each

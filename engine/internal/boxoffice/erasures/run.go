@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/engine/internal/boxoffice/imports"
+	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
@@ -183,7 +183,7 @@ func (r *run) settleImports(ctx context.Context, g int) error {
 	if err := r.viewOffice(g, func(o *boxoffice.Office) { open = o.OpenImports() }); err != nil {
 		return err
 	}
-	log := imports.Log{View: r.viewOffice, Commit: r.commit}
+	log := bookings.ImportLog{View: r.viewOffice, Commit: r.commit}
 	for _, attempt := range open {
 		if attempt.First > r.Until[g] {
 			continue

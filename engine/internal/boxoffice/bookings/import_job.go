@@ -1,4 +1,4 @@
-package imports
+package bookings
 
 import (
 	"context"
@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	pollInterval = time.Second
+	settleImportsEvery = time.Second
 	// waitToDecide is how long after an attempt's latest reservation in a group its call may still decide, in the group's log
 	// time. A call that is slower makes a new attempt.
 	waitToDecide = 30 * time.Second
@@ -19,10 +19,10 @@ const (
 	settleTimeout = 5 * time.Second
 )
 
-// Start starts the job that settles the reservations of a group that this process leads, in case their call has failed.
-func Start(term *jobs.Runner, set *replicas.Set, logger *slog.Logger, group int) {
-	log := LogOf(set)
-	term.Poll(pollInterval, func() time.Duration {
+// SettleImports starts the job that settles the reservations of a group that this process leads, in case their call has failed.
+func SettleImports(term *jobs.Runner, set *replicas.Set, logger *slog.Logger, group int) {
+	log := ImportLogOf(set)
+	term.Poll(settleImportsEvery, func() time.Duration {
 		var open []boxoffice.OpenImport
 		_ = log.View(group, func(o *boxoffice.Office) { open = o.OpenImports() }) // a halted replica has none
 		for _, attempt := range open {
@@ -43,7 +43,7 @@ func Start(term *jobs.Runner, set *replicas.Set, logger *slog.Logger, group int)
 	})
 }
 
-func (l Log) isDecided(attempt boxoffice.ImportAttempt) (decided bool) {
+func (l ImportLog) isDecided(attempt boxoffice.ImportAttempt) (decided bool) {
 	_ = l.View(int(attempt.Home), func(o *boxoffice.Office) { _, decided = o.ImportDecision(attempt.ID) }) // a halted home has to wait
 	return decided
 }

@@ -1,6 +1,4 @@
-// Package imports ends the two-phase commit by which the bookings of an imported order are made together.
-// shard/boxoffice/import_reserved.go describes the protocol. The importing call, a job and erasures all use [Log.Settle].
-package imports
+package bookings
 
 import (
 	"context"
@@ -10,16 +8,18 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// Log is the groups of a running engine, or the state machines of a restore.
-type Log struct {
+// ImportLog ends the two-phase commit by which the bookings of an imported order are made together, in the groups of a running
+// engine or the state machines of a restore. shard/boxoffice/import_reserved.go describes the protocol. The importing call, a job
+// and erasures all use [ImportLog.Settle].
+type ImportLog struct {
 	View func(group int, f func(*boxoffice.Office)) error
 	// Commit applies a command, and waits until View shows it.
 	Commit func(ctx context.Context, group int, c command.Command) error
 }
 
-// LogOf returns the Log of a running engine.
-func LogOf(set *replicas.Set) Log {
-	return Log{
+// ImportLogOf returns the ImportLog of a running engine.
+func ImportLogOf(set *replicas.Set) ImportLog {
+	return ImportLog{
 		View: func(group int, f func(*boxoffice.Office)) error { return set.Reader(group).ViewOffice(f) },
 		Commit: func(ctx context.Context, group int, c command.Command) error {
 			if _, err := set.Commit(ctx, group, c); err != nil {
@@ -32,7 +32,7 @@ func LogOf(set *replicas.Set) Log {
 
 // Settle proposes a decision to the attempt's home, which keeps any earlier one. It then books or releases the attempt's
 // reservations in the home and in the given groups, and returns the decision that holds.
-func (l Log) Settle(ctx context.Context, attempt boxoffice.ImportAttempt, proposal boxoffice.ImportDecision, groups ...int) (decision boxoffice.ImportDecision, err error) {
+func (l ImportLog) Settle(ctx context.Context, attempt boxoffice.ImportAttempt, proposal boxoffice.ImportDecision, groups ...int) (decision boxoffice.ImportDecision, err error) {
 	home := int(attempt.Home)
 	if err := l.Commit(ctx, home, &boxoffice.SettleImport{Attempt: attempt.ID, ImportDecision: proposal}); err != nil {
 		return decision, err
@@ -52,7 +52,7 @@ func (l Log) Settle(ctx context.Context, attempt boxoffice.ImportAttempt, propos
 }
 
 // settleGroup repeats the command for as long as View shows a reservation.
-func (l Log) settleGroup(ctx context.Context, group int, c *boxoffice.SettleImport) error {
+func (l ImportLog) settleGroup(ctx context.Context, group int, c *boxoffice.SettleImport) error {
 	for {
 		hasReserved := false
 		if err := l.View(group, func(o *boxoffice.Office) { hasReserved = o.HasReserved(c.Attempt) }); err != nil || !hasReserved {
@@ -65,7 +65,7 @@ func (l Log) settleGroup(ctx context.Context, group int, c *boxoffice.SettleImpo
 }
 
 // GiveUp settles an attempt in a group. It imports nothing, unless the attempt has been decided.
-func (l Log) GiveUp(ctx context.Context, attempt boxoffice.ImportAttempt, group int) error {
+func (l ImportLog) GiveUp(ctx context.Context, attempt boxoffice.ImportAttempt, group int) error {
 	_, err := l.Settle(ctx, attempt, boxoffice.ImportDecision{}, group)
 	return err
 }
