@@ -149,8 +149,10 @@ func (f *NewFolder) setIsolation(d *directory.Directory) error {
 		return ErrIsolatedData
 	case goesLive:
 		d.EndIsolation()
+	case permanent:
+		d.Isolate(directory.Isolate{})
 	default:
-		d.Isolate(directory.Isolate{Provisional: !permanent})
+		d.Isolate(directory.Isolate{Provisional: true, CopiedAt: d.LiveUntil()})
 	}
 	return nil
 }

@@ -264,6 +264,7 @@ func everyCommand() []Envelope {
 		{Cmd: &shard.EndFailedRefund{Event: 1, Number: 2, By: "ann", Reason: "cash"}},
 		{Cmd: &directory.PutCreations{List: []directory.Creation{{Creator: 1, Made: 1 << 60}}}},
 		{Cmd: &directory.EndAccess{Kind: directory.OfStaff, ID: "stf_a", Cascade: true, Caller: 1 << 60}},
+		{Cmd: &directory.Isolate{Provisional: true, CopiedAt: 1 << 40}},
 	}
 }
 

@@ -1,6 +1,7 @@
 package directory
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"slices"
 
@@ -25,6 +26,9 @@ type Era struct {
 	Isolated bool
 	// Provisional says that a later restore may end the isolation.
 	Provisional bool
+	// CopiedAt is the directory's time in the data from which a provisional copy was made, in unix ms; 0 if an earlier release has
+	// made it. What the original has decided since must be repeated when the copy goes live.
+	CopiedAt int64
 }
 
 // SetBackupID sets Era.BackupID, unless that is set already.
@@ -66,27 +70,43 @@ func (d *Directory) Ancestry() Ancestry { return d.era.Ancestry }
 // RestoreAncestry sets Era.Ancestry, for a snapshot or a restore.
 func (d *Directory) RestoreAncestry(a Ancestry) { d.era.Ancestry = a }
 
-const provisionalIsolationVersion = 19
+const (
+	provisionalIsolationVersion = 19
+	copiedAtVersion             = 20
+)
 
-// Isolate sets Era.Isolated and Era.Provisional.
-type Isolate struct{ Provisional bool }
+// Isolate sets Era.Isolated, Era.Provisional and Era.CopiedAt.
+type Isolate struct {
+	Provisional bool
+	CopiedAt    int64 // only with Provisional
+}
 
 var (
 	opIsolate              = opcode.Define[Isolate](opcode.Op{Number: 207, Since: 18, SnapshotOnly: true})
 	opIsolateProvisionally = opcode.Define[Isolate](opcode.Op{Number: 197, Since: provisionalIsolationVersion, SnapshotOnly: true})
+	opIsolateCopy          = opcode.Define[Isolate](opcode.Op{Number: 198, Since: copiedAtVersion, SnapshotOnly: true})
 )
 
 func (c *Isolate) Op() *opcode.Op {
-	if c.Provisional {
+	switch {
+	case c.CopiedAt != 0:
+		return opIsolateCopy
+	case c.Provisional:
 		return opIsolateProvisionally
 	}
 	return opIsolate
 }
 
-// Fields has nothing to encode: the op tells Provisional.
+// Fields encodes or decodes the command. The op tells Provisional.
 func (c *Isolate) Fields(f *fields.Fields) {
-	c.Provisional = f.Variant() == opIsolateProvisionally.Number
+	c.Provisional = f.Variant() != opIsolate.Number
+	if f.Variant() == opIsolateCopy.Number {
+		fields.Fixed64(f, &c.CopiedAt)
+	}
 }
+
+// LiveUntil returns the time up to which the state is that of a live cluster, in unix ms: Era.CopiedAt, or else Now.
+func (d *Directory) LiveUntil() int64 { return cmp.Or(d.era.CopiedAt, d.Now()) }
 
 // IsIsolated returns Era.Isolated.
 func (d *Directory) IsIsolated() bool { return d.era.Isolated }
@@ -98,6 +118,7 @@ func (d *Directory) IsProvisional() bool { return d.era.Provisional }
 func (d *Directory) Isolate(c Isolate) {
 	d.era.Isolated = true
 	d.era.Provisional = c.Provisional
+	d.era.CopiedAt = c.CopiedAt
 	d.nodes.Version = max(d.nodes.Version, c.Op().Since)
 }
 
@@ -105,6 +126,7 @@ func (d *Directory) Isolate(c Isolate) {
 func (d *Directory) EndIsolation() {
 	d.era.Isolated = false
 	d.era.Provisional = false
+	d.era.CopiedAt = 0
 }
 
 // Names returns the values that identify this cluster. Restored changes all of them.

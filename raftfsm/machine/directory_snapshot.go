@@ -111,7 +111,7 @@ func writeHead(frozen *directory.Frozen, out *entryWriter) {
 		out.entry(noTime, (*directory.SetAncestry)(&frozen.Era.Ancestry))
 	}
 	if frozen.Era.Isolated {
-		out.entry(noTime, &directory.Isolate{Provisional: frozen.Era.Provisional})
+		out.entry(noTime, &directory.Isolate{Provisional: frozen.Era.Provisional, CopiedAt: frozen.Era.CopiedAt})
 	}
 }
 
