@@ -88,8 +88,8 @@ type RestoreOptions struct {
 	//
 	// Without Replace and Live, the result is an isolated copy, as are nodes that join it. Whatever its Config, it sends no mail
 	// or webhooks, ignores Config.Backup, and calls no payment provider but payment.Sandbox and payment.External. To make it live
-	// later, pass its directory to Recover, or its backup to Restore, with Live. At most one of Replace, Live and Isolated may be
-	// set.
+	// later, pass its directory to RecoverWith, with Live and the original's continuous backup. At most one of Replace, Live and
+	// Isolated may be set.
 	Replace bool
 	// Live makes a copy that contacts buyers, shops and providers just as the original does, but never stops the original.
 	Live bool
@@ -165,7 +165,7 @@ func RecoverWith(ctx context.Context, from, dir string, o RestoreOptions, later 
 	var reapplied erasures.Reapplied
 	var access AccessReport
 	var facts restoredFacts
-	later.goesLive = o.Replace || o.Live
+	later.mayGoLive = !o.Isolated
 	folder.AllowPartial = later.AllowPartial
 	folder.Visit = facts.add
 	folder.Amend = func(all []machine.Machine) (err error) {
@@ -234,7 +234,7 @@ type BackupSource struct {
 	// File, if set, is a backup from [Engine.Backup] to restore instead of a cut. Only erasures and decisions about access then
 	// come from Store, even beyond its retention time. At must be zero.
 	File io.Reader
-	// AllowPartial accepts an earlier cut if a corrupt or missing object keeps the restore from reaching At. With Replace or Live,
+	// AllowPartial accepts an earlier cut if a corrupt or missing object keeps the restore from reaching At. Except with Isolated,
 	// it is also needed if a later erasure or decision about access cannot be repeated.
 	AllowPartial bool
 	// Progress, if not nil, is called after each object that was read. total changes if the restore has to fall back.
@@ -243,15 +243,16 @@ type BackupSource struct {
 	// decisions about access are applied too. Decrypt must open them.
 	ErasuresFrom []objectstore.Store
 
-	goesLive bool // the result will contact buyers and shops
+	mayGoLive bool // the result will contact buyers and shops, or can be made to
 }
 
-// refuseUnknown keeps a live cluster from giving back access or personal data unasked. unknown says what cannot be repeated.
+// refuseUnknown keeps a live cluster from giving back access or personal data unasked. unknown says what cannot be repeated. A
+// copy that can be made live is refused too, because that step may come without the store.
 func (from BackupSource) refuseUnknown(unknown []string) error {
-	if len(unknown) == 0 || !from.goesLive || from.AllowPartial {
+	if len(unknown) == 0 || !from.mayGoLive || from.AllowPartial {
 		return nil
 	}
-	return fmt.Errorf("%w: %s; only %w goes live without that", ErrBadBackup, strings.Join(unknown, "; "), ErrBackupPartial)
+	return fmt.Errorf("%w: %s; only %w, or a permanently isolated copy, can do without that", ErrBadBackup, strings.Join(unknown, "; "), ErrBackupPartial)
 }
 
 // RestoreReport describes the cut that was restored from a continuous backup.
@@ -292,7 +293,7 @@ func RestoreFrom(ctx context.Context, from BackupSource, dir string, o RestoreOp
 	if err != nil {
 		return nil, ownError(err)
 	}
-	from.goesLive = o.Replace || o.Live
+	from.mayGoLive = !o.Isolated
 	return from.load(ctx, func(state *continuous.State) error {
 		return o.explain(folder.Create(ctx, state.Machines, state.Indexes))
 	})

@@ -17,7 +17,8 @@ import (
 // compared with an earlier one, and the differences in access are repeated on the restored state.
 
 // AccessReport says which later decisions about access a restore has repeated: changes of staff, rotations of the guest secret,
-// changes and deletions of the venues' webhooks, and removals of their origins. The texts are for operators.
+// changes and deletions of the venues' webhooks, removals of their origins, and removals of order details. The texts are for
+// operators.
 type AccessReport struct {
 	Repeated []string `json:"repeated,omitempty"`
 	// Unknown says what the backups could not tell, and so must be checked.
@@ -59,7 +60,8 @@ func (from BackupSource) repeatAccess(ctx context.Context, state *continuous.Sta
 		if end.Partial {
 			report.noteCorruptAfter(end.Cut)
 		}
-		if end.Now() < state.Directory().Now() {
+		report.repeatRemovals(ctx, src, state, end)
+		if end.Now() < state.Directory().LiveUntil() {
 			continue
 		}
 		later, err := loadLaterAccess(ctx, src, state, end)
@@ -92,7 +94,7 @@ func loadLaterAccess(ctx context.Context, src continuous.Source, state *continuo
 		later.Before = restored.Access()
 		return later, nil
 	}
-	src.At = time.UnixMilli(restored.Now())
+	src.At = time.UnixMilli(restored.LiveUntil())
 	begin, err := continuous.LoadDirectory(ctx, src)
 	if err != nil {
 		later.Before = later.After
@@ -102,7 +104,18 @@ func loadLaterAccess(ctx context.Context, src continuous.Source, state *continuo
 	return later, nil
 }
 
-const unknownAccess = "changes of staff, the guest secret, webhooks and origins"
+func (r *AccessReport) repeatRemovals(ctx context.Context, src continuous.Source, state *continuous.State, end *continuous.DirectoryCut) {
+	own := state.Directory().Names().Overlap(end.Names())
+	bookings, err := removeLaterDetails(ctx, src, state, own)
+	if bookings > 0 {
+		r.Repeated = append(r.Repeated, fmt.Sprintf("order details were removed from %d of the bookings", bookings))
+	}
+	if err != nil && !end.Partial { // a partial end has been noted
+		r.Unknown = append(r.Unknown, fmt.Sprintf("order details that were removed later may be back, because a backup cannot be read (%v)", err))
+	}
+}
+
+const unknownAccess = "changes of staff, the guest secret, webhooks, origins and order details"
 
 func (r *AccessReport) noteUnreadable(err error) {
 	r.Unknown = append(r.Unknown, fmt.Sprintf("later %s may be missing, because a backup cannot be read (%v)", unknownAccess, err))

@@ -2,6 +2,7 @@ package engine_test
 
 import (
 	"bytes"
+	"fmt"
 	"reflect"
 	"slices"
 	"testing"
@@ -178,6 +179,7 @@ func TestRestoreReportsUnreadableDecisions(t *testing.T) {
 	// A removed member of the staff would be back.
 	from := engine.BackupSource{Store: store, At: cut}
 	wantIs(t, "a restore that will sell", errOf(engine.RestoreFrom(t.Context(), from, t.TempDir(), engine.RestoreOptions{Replace: true})), engine.ErrBackupPartial)
+	wantIs(t, "a copy that can be made live", errOf(engine.RestoreFrom(t.Context(), from, t.TempDir(), engine.RestoreOptions{})), engine.ErrBackupPartial)
 	must(engine.RestoreFrom(t.Context(), from, t.TempDir(), engine.RestoreOptions{Isolated: true}))(t)
 	from.AllowPartial = true
 	if report := r.restore(from); len(report.Repeated) != 1 || len(report.Unknown) != 1 {
@@ -200,4 +202,90 @@ func TestRestoreKeepsADemotionThatASuccessorLacks(t *testing.T) {
 	if !slices.ContainsFunc(staff, func(p access.Staff) bool { return p.Name == "Ada" && p.Role == access.Viewer }) {
 		t.Errorf("%+v", staff)
 	}
+}
+
+// The copy has run beyond the end of the original's backup.
+func TestCopyThatGoesLiveRepeatsDecisionsOfItsOriginal(t *testing.T) {
+	r := newAccessRig(t)
+	booking := r.sell("A-1", engine.OrderDetails{Email: "ada@example.org"})
+	r.flush()
+	original := engine.BackupSource{Store: r.store}
+	copied := t.TempDir()
+	must(engine.RestoreFrom(t.Context(), original, copied, engine.RestoreOptions{}))(t)
+	r.change(engine.BookingChange{BookingID: booking, Email: new("")})
+	check := r.decide()
+
+	r.e = start(t, engine.Config{Dir: copied, Clock: r.clock})
+	r.clock.Advance(time.Minute)
+	enginetest.Hall(t, r.e, func(s *engine.EventSpec) { s.EventDate = "2099-02-03" })
+	r.change(engine.BookingChange{BookingID: booking, BuyerName: new("Ada")})
+	noError(t, r.e.Close())
+
+	live := t.TempDir()
+	must(engine.RecoverWith(t.Context(), copied, live, engine.RestoreOptions{Live: true}, original))(t)
+	r.open(live)
+	check("the live copy")
+	r.wantDetails("the live copy", booking, engine.OrderDetails{BuyerName: "Ada"})
+}
+
+func (r *accessRig) sell(seat string, details engine.OrderDetails) (bookingID string) {
+	request := bookRequest(hold(r, r.e, r.oldGuest.EventID, seat), "")
+	request.OrderDetails = details
+	return must(r.e.Book(r.Context(), request))(r).BookingID
+}
+
+func (r *accessRig) change(c engine.BookingChange) { must(r.e.ChangeBooking(r.Context(), c))(r) }
+
+func (r *accessRig) wantDetails(what, bookingID string, want engine.OrderDetails) {
+	r.Helper()
+	if got := must(r.e.BookingByID(r.Context(), bookingID))(r).OrderDetails; fmt.Sprint(got) != fmt.Sprint(want) {
+		r.Errorf("%s has %+v, want %+v", what, got, want)
+	}
+}
+
+func TestRestoreRepeatsRemovalsOfOrderDetails(t *testing.T) {
+	r := newAccessRig(t)
+	details := func(seat string) engine.OrderDetails {
+		return engine.OrderDetails{
+			OrderReference: "W-1", Email: "ada@example.org", BuyerName: "Ada", Names: map[string]string{seat: "Gus"}, Metadata: map[string]any{"phone": "123", "crm": "7"},
+		}
+	}
+	removed := r.sell("A-1", details("A-1"))
+	replaced := r.sell("A-2", details("A-2"))
+	file := backupOf(t, r.e)
+	cut := r.flush()
+	r.change(engine.BookingChange{BookingID: removed, OrderReference: new(""), Email: new(""), BuyerName: new(""), NoNames: true, Metadata: map[string]any{"phone": nil}})
+	r.change(engine.BookingChange{BookingID: replaced, Email: new("eve@example.org"), Names: map[string]string{"A-2": "Eve"}})
+	r.flush()
+
+	store := r.store
+	for what, from := range map[string]engine.BackupSource{"a cut": {Store: store, At: cut}, "a file": {Store: store, File: bytes.NewReader(file)}} {
+		if report := r.restore(from); len(report.Repeated) != 1 || len(report.Unknown) > 0 {
+			t.Errorf("%s: %+v", what, report)
+		}
+		r.wantDetails(what, removed, engine.OrderDetails{Metadata: map[string]any{"crm": "7"}})
+		r.wantDetails(what, replaced, details("A-2"))
+	}
+}
+
+func TestRestoreKeepsOrderDetailsThatABackupNeverHad(t *testing.T) {
+	r := newAccessRig(t)
+	booking := r.sell("A-1", engine.OrderDetails{Email: "ada@example.org"})
+	r.flush()
+	older := r.store.Clone()
+	r.change(engine.BookingChange{BookingID: booking, BuyerName: new("Ada")})
+	lost := r.sell("A-2", engine.OrderDetails{Email: "bob@example.org"})
+	r.flush()
+	first := r.store
+
+	r.restore(engine.BackupSource{Store: older, File: bytes.NewReader(backupOf(t, r.e))})
+	r.wantDetails("a newer file", booking, engine.OrderDetails{Email: "ada@example.org", BuyerName: "Ada"})
+
+	r.restore(engine.BackupSource{Store: older})
+	r.change(engine.BookingChange{BookingID: booking, Email: new("")})
+	r.sell("A-2", engine.OrderDetails{}) // it gets the number of the lost booking
+	r.flush()
+	r.restore(engine.BackupSource{Store: first, ErasuresFrom: []objectstore.Store{r.store}})
+	r.wantDetails("after a successor", booking, engine.OrderDetails{BuyerName: "Ada"})
+	r.wantDetails("a booking that the successor lacks", lost, engine.OrderDetails{Email: "bob@example.org"})
 }

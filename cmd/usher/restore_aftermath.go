@@ -31,7 +31,7 @@ func (a *aftermath) print(t *cli.Term) {
 		t.Line("These API keys were revoked after the cut, and are revoked again: %s.", strings.Join(a.revokedKeys, ", "))
 	}
 	if len(a.access.Repeated) > 0 {
-		t.Printf("These changes of access after the cut are repeated. After a break-in, check that each was yours:\n")
+		t.Printf("These changes after the cut are repeated. After a break-in, check that each was yours:\n")
 	}
 	for _, change := range a.access.Repeated {
 		t.Line("  - %s", change)
@@ -101,7 +101,7 @@ Until then, keep buyers away from them.`
 It can never take over the old cluster's sales.`
 	}
 	return `This is an isolated copy: it sends no mail or webhooks and calls no payment provider, whatever flags it is started with.
-To take over the old cluster's sales, run this again with --replace. To make the copy live later, use usher cluster recover --live,
+To take over the old cluster's sales, run this again with --replace. To make the copy live later, use usher cluster recover --live with --erasures-from,
 unless its data comes from a restore with --isolated.`
 }
 

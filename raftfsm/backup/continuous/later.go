@@ -21,6 +21,21 @@ type DirectoryCut struct {
 // early at a corrupt segment of the log. A restore to an earlier moment calls it to learn what was decided after that moment.
 // Errors: ErrNoBackup, ErrEncrypted, backup.ErrBadBackup, and those of the store.
 func LoadDirectory(ctx context.Context, src Source) (*DirectoryCut, error) {
+	const onlyDirectory = true
+	state, err := loadNearest(ctx, src, onlyDirectory)
+	if err != nil {
+		return nil, err
+	}
+	return &DirectoryCut{state.Directory(), state.Cut, state.Partial}, nil
+}
+
+// LoadGroups is LoadDirectory for all groups. Unlike Load, it checks no invariants, so the state is only for reading.
+func LoadGroups(ctx context.Context, src Source) (*State, error) {
+	const onlyDirectory = false
+	return loadNearest(ctx, src, onlyDirectory)
+}
+
+func loadNearest(ctx context.Context, src Source, onlyDirectory bool) (*State, error) {
 	src.AllowPartial = true
 	r, err := newRestorer(ctx, src)
 	if err != nil {
@@ -33,12 +48,8 @@ func LoadDirectory(ctx context.Context, src Source) (*DirectoryCut, error) {
 	if first := r.checkpoints[0].at; r.isAfterTarget(first) {
 		r.At = first
 	}
-	r.onlyDirectory = true
-	state, err := r.loadCut(ctx)
-	if err != nil {
-		return nil, err
-	}
-	return &DirectoryCut{state.Directory(), state.Cut, state.Partial}, nil
+	r.onlyDirectory = onlyDirectory
+	return r.loadCut(ctx)
 }
 
 // Directory returns the state of group 0.

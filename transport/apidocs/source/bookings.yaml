@@ -241,8 +241,8 @@ tags:
 
     Order details are personal data. They are kept in each node's memory and data directory, and in backups. To remove them from one
     booking, set them to `null`. They are gone from responses immediately, and from the data directories of all nodes within
-    `--erase-within`, 24 hours by default. The same goes for values that you replace. An [erasure](/docs/api/erasures) also removes
-    the `holder_id`, covers all records of a person, and is applied again after a restore. Details sent with a payment that did not result in a booking are removed after 30 days.
+    `--erase-within`, 24 hours by default. The same goes for values that you replace, but a restore repeats only removals. An [erasure](/docs/api/erasures) also removes
+    the `holder_id`, and covers all records of a person. Details sent with a payment that did not result in a booking are removed after 30 days.
 
     The booking of a [renewal](/docs/reference/series#renewal-links-and-personal-data) gets last season's `buyer_name`, `email` and `language` by default.
 
