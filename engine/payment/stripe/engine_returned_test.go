@@ -1,6 +1,7 @@
 package stripe_test
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"testing"
@@ -111,6 +112,31 @@ func TestReturnedRefundIsOwedUntilItIsPaidOut(t *testing.T) {
 			s.Errorf("the payment is %s with %+v", b.PaymentStatus, b.Ledger.Entries)
 		}
 	})
+}
+
+// The restored engine has no provider, so only its own state can tell it of the refund.
+func TestReturnedRefundSurvivesARestoreAndASnapshot(t *testing.T) {
+	t.Parallel()
+	s := openRedirectShop(t, true, fakestripe.Config{})
+	b := s.sellByCard("A-1")
+	cancelSeats(t, s.e, b)
+	s.returnRefund(b.PaymentID, 0)
+	s.wantOwed(b, 5000, 0)
+	cfg := engine.Config{Dir: t.TempDir(), Clock: s.clock}
+	must(engine.Restore(t.Context(), bytes.NewReader(backupOf(t, s.e)), cfg.Dir, engine.RestoreOptions{Replace: true}))(t)
+	restart := func() {
+		noError(t, enginetest.Snapshot(s.e))
+		noError(t, s.e.Close())
+		s.e = enginetest.OpenOnDisk(t, enginetest.WithConfig(cfg))
+	}
+
+	for range 2 { // from the restore's snapshot, and then from the engine's own
+		restart()
+		s.wantOwed(b, 5000, 0)
+	}
+	noError(t, s.payOut(b, 5000))
+	restart()
+	s.wantOwed(b, 0, 5000)
 }
 
 func TestReturnedRefundIsMadeAgainAtStripe(t *testing.T) {
