@@ -112,8 +112,8 @@ type code struct {
 
 func (t *ticket) id() string { return t.codes[len(t.codes)-1].id }
 
-// isRemote reports whether a ticket is in another group than its booking. Its door then lacks the name, and its check-in does
-// not move the booking in the feed: see docs/reference/guarantees.md.
+// isRemote reports whether a ticket is in another group than its booking. Its check-in then reaches the feed only once a job has
+// relayed it.
 func (t *ticket) isRemote() bool { return t.night != t.order.night() && t.night.series == "" }
 
 func is(states ...ticketState) func(*ticket) bool {

@@ -237,9 +237,6 @@ func (w *world) verifyDoor(n *night) {
 		need(t != nil && t.state == valid && t.id() == g.TicketID, "the door list has the ticket %s", g.TicketID)
 		want := t.view()
 		want.price = cost{} // door staff see no prices
-		if t.isRemote() {
-			want.name = ""
-		}
 		same(viewOf(&g.Ticket), want, "ticket", g.TicketID, "in the door list")
 	}
 	same(must(w.e.Checkins(staff, n.id)).CheckedIn, len(where(n.tickets, isInside)), "the number of people inside", n.id)
