@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"net/netip"
 	"testing"
 	"time"
 
@@ -77,4 +78,27 @@ func TestAdmissionIsBoundToASession(t *testing.T) {
 	wantPosition(t, join(t, e, event, "cyd"), engine.QueueWaiting, 1)
 	clock.Advance(time.Minute)
 	admittedTo(t, e, event, "cyd")
+}
+
+func TestVisitorsOfAGateKeepTheirPositionsAfterConfirmEmail(t *testing.T) {
+	t.Parallel()
+	for returnURL, want := range map[string]engine.QueueState{"https://shop.example/.usher/": engine.QueueAdmitted, "https://shop.example/": engine.QueueExpired} {
+		clock := enginetest.NewRunningClock()
+		e := enginetest.Open(t, enginetest.WithClock(clock))
+		spec := standaloneSpec(clock)
+		spec.WaitingRoom.ReturnURLs = []string{returnURL}
+		id := must(e.CreateEvent(t.Context(), spec))(t).EventID
+		inside := admittedTo(t, e, id, "ada")
+		visitor := engine.JoinRequest{EventID: id, HolderID: "bob", VisitorAddress: netip.MustParseAddr("203.0.113.7")}
+		bob := joinWith(t, e, visitor)
+
+		must(change(t, e, id, func(s *engine.EventSpec) { s.ConfirmEmail = true }))(t)
+		visitor.HolderID = "cyd"
+		wantIs(t, "a new visitor", errOf(e.Join(t.Context(), visitor)), guest.ErrConfirmationRequired)
+		noError(t, e.LeaveQueue(t.Context(), inside.Ticket))
+		bob = await(t, "bob's turn", bob.Ticket, e.QueuePlace, func(p engine.Place) bool { return p.State != engine.QueueWaiting })
+		if bob.State != want {
+			t.Errorf("with %s, bob's place is %s", returnURL, bob.State)
+		}
+	}
 }

@@ -108,7 +108,7 @@ func (s *Settings) claimSizes() (least, most int) {
 
 // GuestRules returns what the log needs to limit a network's share, and to hold no seats for a waiting guest who could not buy them.
 func (s *Settings) GuestRules() network.Rules {
-	rules := network.Rules{NoAnonymous: s.ConfirmEmail, NoGuests: !s.GuestCheckout}
+	rules := network.Rules{NoAnonymous: s.ConfirmEmail && !s.returnsToGate(), NoGuests: !s.GuestCheckout}
 	if s.Limits != nil {
 		rules.Percent = uint32(s.Limits.NetworkPercent)
 	}

@@ -2,6 +2,8 @@ package settings
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 
 	"github.com/usherhq/usher/engine/internal/core/input"
 )
@@ -48,4 +50,13 @@ func (s *Settings) fillStandalone(old *Settings) error {
 		s.GuestCheckout = true // visitors need no account; a shop that signs its own tokens can turn this off later
 	}
 	return nil
+}
+
+// gatePath is where the gate receives visitors who return from the queue.
+const gatePath = "/.usher/"
+
+// returnsToGate reports whether a gate joins the waiting room for its visitors. They cannot confirm an e-mail address for such a
+// place, so ConfirmEmail must not end it.
+func (s *Settings) returnsToGate() bool {
+	return s.IsStandalone() && slices.ContainsFunc(s.WaitingRoom.ReturnURLs, func(url string) bool { return strings.HasSuffix(url, gatePath) })
 }

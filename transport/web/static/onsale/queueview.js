@@ -214,6 +214,8 @@ export class QueueView {
   /** Whether the anonymous guest's place ends at its turn, or has ended: none of the queue's events sells to them any more. */
   get #barred() {
     const { confirming, room } = this;
+    const returnsToGate = room.standalone && room.event.waiting_room.return_urls?.some((url) => url.endsWith('/.usher/'));
+    if (returnsToGate) return false; // the gate's visitors keep their places
     return Boolean(confirming?.needed) && room.nights.every((night) => night.confirm_email || night.event_id === room.event.event_id);
   }
 
