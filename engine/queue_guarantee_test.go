@@ -277,10 +277,56 @@ func TestRenewalsLeavePromisedPlaces(t *testing.T) {
 	c.renew(c.request(10), "ada held A-1 A-2:taken")
 }
 
+func TestGuaranteeLeavesOutWheelchairSpaces(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	s := &guaranteedSale{limitedSale: newLimitedSale(t), tickets: map[string]string{}}
+	withSpaces := func(spaces int) *chart.Chart {
+		return enginetest.Chart(enginetest.Layout{Seats: 8, Seat: func(i int, seat *chart.Seat) {
+			seat.Accessible = i < spaces
+			seat.Companion = i == spaces
+		}})
+	}
+	putChart(t, s.Engine, "two", withSpaces(2))
+	putChart(t, s.Engine, "four", withSpaces(4))
+	spec := engine.EventSpec{VenueID: "hall", EventDate: "2099-01-01", ChartID: "two"}
+	guaranteeFour(&spec)
+	s.id = must(s.CreateEvent(ctx, spec))(t).EventID
+
+	// Five of the eight seats are for anybody.
+	s.queue("ada", "bob", "cyd")
+	s.wantInside(map[string]int{"ada": 4})
+	s.wantPromised(errOf(s.ChangeChart(ctx, engine.ChartChange{EventID: s.id, ChartID: "four"})), 1)
+
+	// The others can be taken without breaking a promise, and do not free a promised seat.
+	space := s.best("ada", 1)
+	space.Best.Accessible = 1
+	held := must(s.Hold(ctx, space))(t)
+	if r := roomOf(t, s.Engine, s.id); *r.Promised != 4 {
+		t.Errorf("%d places are promised", *r.Promised)
+	}
+	noError(t, s.Release(ctx, engine.ReleaseRequest{HoldID: held.HoldID}))
+	must(s.Block(ctx, engine.BlockRequest{EventID: s.id, SeatIDs: seatIDs(1, 8)[1:3]}))(t)
+
+	// Once only a wheelchair space is left, buyers still get their turns, without a promise.
+	for _, turn := range []struct {
+		holder string
+		places int
+	}{{"ada", 4}, {"bob", 1}} {
+		s.wantInside(map[string]int{turn.holder: turn.places})
+		must(s.Hold(ctx, s.best(turn.holder, turn.places)))(t)
+		noError(t, s.LeaveQueue(ctx, s.tickets[turn.holder]))
+	}
+	s.wantInside(map[string]int{"cyd": 0})
+	space = s.best("cyd", 1)
+	space.Best.Accessible = 1
+	must(s.Hold(ctx, space))(t)
+}
+
 func TestGuaranteeThatCannotBeKept(t *testing.T) {
 	t.Parallel()
 	s := newLimitedSale(t)
-	putChart(t, s.Engine, "rows", enginetest.Chart(enginetest.Layout{Seats: 10, Seat: func(i int, seat *chart.Seat) { seat.Accessible = i == 0 }}))
+	putChart(t, s.Engine, "rows", enginetest.Chart(enginetest.Layout{Seats: 10}))
 	tables := enginetest.Chart(enginetest.Layout{Seats: 10})
 	tables.Sections[0].Rows[0].Whole = true
 	putChart(t, s.Engine, "tables", tables)
@@ -299,7 +345,6 @@ func TestGuaranteeThatCannotBeKept(t *testing.T) {
 		wantInvalid(t, what, errOf(create(change)), "waiting_room.guarantee")
 	}
 	ev := must(create(func(*engine.EventSpec) {}))(t)
-	wantWarningAbout(t, ev.Warnings, "waiting_room.guarantee")
 	wantInvalid(t, "a later chart", errOf(s.ChangeChart(t.Context(), engine.ChartChange{EventID: ev.EventID, ChartID: "tables"})), "waiting_room.guarantee")
 }
 

@@ -19,6 +19,8 @@ func (r *Room) coveredAdmissions(now int64) uint32 {
 	}
 	spare, limit := r.unpromised(now)
 	switch {
+	case spare == 0 && r.countInside() == 0 && r.rooms.stock.HasExempt(r.events[0], now):
+		return 1 // the seats that cannot be promised must still be sold
 	case spare == 0 || limit == 0:
 		return 0
 	case spare < limit && r.countInside() == 0:
@@ -159,8 +161,11 @@ func (r *Room) admissionOfEntrant(entrant [16]byte) *admissionRecord {
 
 // Stock is how a room with a guarantee counts the places of its event.
 type Stock interface {
-	// Places returns an event's free places on general sale, and its own limit per holder. Both are 0 once its sale is over. Read-only.
+	// Places returns an event's free places that can be promised, and its own limit per holder. Both are 0 once its sale is over.
+	// Read-only.
 	Places(event uint32, now int64) (free, limit uint32)
+	// HasExempt reports whether seats on general sale are free that are never promised, such as wheelchair spaces. Read-only.
+	HasExempt(event uint32, now int64) bool
 	// PlacesOf returns an entrant's held and booked places at an event that is on sale. Read-only.
 	PlacesOf(event uint32, key *EntrantKey, entrant [16]byte) uint32
 	// PlacesOfNetwork returns the unpaid places of a guest's network at an event that is on sale, and how many of them the guest's

@@ -24,7 +24,7 @@ func (g *Group) followRoom(room uint32) {
 
 	rules := inventory.RoomRules{Tour: info.Config.PerHolder != 0}
 	if info.Config.Guarantee {
-		rules.Promises = &promises{rooms: g.Rooms, room: room, entrant: entrantOf(waitroom.NewEntrantKey(info.Secret))}
+		rules.Promises = &promises{rooms: g.Rooms, room: room, version: g.State.Version, entrant: entrantOf(waitroom.NewEntrantKey(info.Secret))}
 		g.indexHolders(room, allHolders)
 	}
 	for _, event := range info.Events {
@@ -58,6 +58,7 @@ func (s seller) withinTour(event uint32, turn *waitroom.Turn) bool {
 type promises struct {
 	rooms   *waitroom.Rooms
 	room    uint32
+	version func() uint32
 	entrant func(holder []byte) [16]byte
 }
 
@@ -79,6 +80,8 @@ func (p *promises) NoteTaken(holder []byte, places int) {
 	p.rooms.NoteTaken(p.room, p.entrant(holder), places)
 }
 
+func (p *promises) ClusterVersion() uint32 { return p.version() }
+
 type stock struct{ seatsView }
 
 // Places returns zeros once the event's sale is over.
@@ -87,7 +90,15 @@ func (s stock) Places(event uint32, now int64) (free, limit uint32) {
 		return 0, 0
 	}
 	e := s.state.Event(event)
-	return e.FreePlaces(), e.Rules().PerHolder
+	return e.Promisable(), e.Rules().PerHolder
+}
+
+func (s stock) HasExempt(event uint32, now int64) bool {
+	if s.Over(event, max(now, s.state.Now())) {
+		return false
+	}
+	e := s.state.Event(event)
+	return e.FreePlaces() > e.Promisable()
 }
 
 // PlacesOf returns an entrant's held and booked places. It writes nothing, because followRoom has completed the index of holders.

@@ -61,8 +61,8 @@ func (e *Event) Grant(now int64, seats []uint32, terms *Terms, bundle uint32, ou
 	mark := terms.Mark
 	if e.Guarantees(now) && !terms.Replaces {
 		mark = e.turnOf(now, terms.Holder).markFor(mark)
-		freeBefore := e.FreePlaces()
-		defer e.noteTaken(terms.Holder, freeBefore)
+		freeBefore := e.freeBeside(seats)
+		defer e.noteGranted(terms.Holder, freeBefore)
 	}
 
 	// Store the hold under the next number.

@@ -5,7 +5,7 @@ func (e *Event) EndHold(now int64, hold uint32, end HoldState) {
 	page, slot := e.hold(hold)
 
 	if e.Guarantees(now) {
-		defer e.noteTaken(page.holder(slot), e.FreePlaces())
+		defer e.noteTaken(page.holder(slot), e.Promisable())
 	}
 
 	seats := page.seatsOf(slot)

@@ -105,7 +105,7 @@ func (e *Event) ReplaceIn(now int64, n uint32, item *Item, buyer bool, bundle ui
 	old, _ := e.HoldInfo(n)
 
 	if e.Guarantees(now) {
-		defer e.noteTaken([]byte(old.Holder), e.FreePlaces())
+		defer e.noteTaken([]byte(old.Holder), e.Promisable())
 	}
 
 	// Release the old hold, but free only the numbered seats that the new hold does not have.

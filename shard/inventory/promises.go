@@ -1,12 +1,19 @@
 package inventory
 
 import (
+	"slices"
+
 	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/shard/seating"
 )
 
 // A waiting room with a guarantee promises each admitted buyer some places on general sale. Any command that would leave fewer
 // such places asks [Event.RefusePromised] first. A hold uses up its holder's promise, and restores it if it ends unsold.
+//
+// Accessible and companion seats are exempt, because most buyers cannot use them. They are never promised, and so can always be taken.
+
+// ExemptSeatsVersion is the cluster version from which a guarantee has exempt seats.
+const ExemptSeatsVersion = 20
 
 // RefusePromised returns ErrPromised if taking this many places from the general sale would break a promise. out.Count is then how
 // many can be taken. The caller must have ended expired holds first. Read-only.
@@ -17,7 +24,10 @@ func (e *Event) RefusePromised(now int64, holder []byte, places int, out *Outcom
 		return nil
 	}
 	all, own := e.room.Promises.Promised(holder)
-	free := e.FreePlaces()
+	if places+int(all)+len(e.exemptIn(e.plan)) <= int(e.FreePlaces()) { // spares most claims the scan of the exempt seats
+		return nil
+	}
+	free := e.Promisable()
 	spare := free - min(free, all) // free, and promised to nobody
 	if places <= int(own+spare) {
 		return nil
@@ -41,6 +51,8 @@ type Promises interface {
 	TurnOf(holder []byte) Turn
 	// NoteTaken is called when a hold has taken places from the general sale. places is negative if the hold has returned some.
 	NoteTaken(holder []byte, places int)
+	// ClusterVersion returns the version whose rules apply. Read-only.
+	ClusterVersion() uint32
 }
 
 // Turn is an admission that has promised places. The room has checked the limit of a buyer and the share of a guest's network before
@@ -92,6 +104,30 @@ func (e *Event) FreePlaces() uint32 {
 	return free
 }
 
+// Promisable returns how many of the FreePlaces are not exempt.
+func (e *Event) Promisable() uint32 {
+	free := e.FreePlaces()
+	for _, seat := range e.exemptIn(e.plan) {
+		if e.Status(seat) == Available {
+			free--
+		}
+	}
+	return free
+}
+
+// exemptIn returns the exempt seats of a plan, ascending.
+func (e *Event) exemptIn(plan *seating.Plan) []uint32 {
+	if plan == nil || e.room.Promises == nil || e.room.Promises.ClusterVersion() < ExemptSeatsVersion {
+		return nil
+	}
+	return plan.Special()
+}
+
+func (e *Event) isExempt(plan *seating.Plan, seat uint32) bool {
+	_, found := slices.BinarySearch(e.exemptIn(plan), seat)
+	return found
+}
+
 // Shortage returns how many of the promised places are not free. That is 0 unless staff have overridden ErrPromised and taken promised
 // places. Read-only.
 func (e *Event) Shortage(now int64) uint32 {
@@ -99,7 +135,7 @@ func (e *Event) Shortage(now int64) uint32 {
 		return 0
 	}
 	all, _ := e.room.Promises.Promised(nil)
-	return all - min(all, e.FreePlaces())
+	return all - min(all, e.Promisable())
 }
 
 func (e *Event) hasUnpromised(now int64) bool {
@@ -111,8 +147,27 @@ func (e *Event) hasUnpromised(now int64) bool {
 }
 
 func (e *Event) noteTaken(holder []byte, freeBefore uint32) {
+	e.room.Promises.NoteTaken(holder, int(freeBefore)-int(e.Promisable()))
+}
+
+// freeBeside returns the FreePlaces without the exempt ones among some seats. If only these seats change, it changes by as much as
+// Promisable, which costs more.
+func (e *Event) freeBeside(seats []uint32) uint32 {
+	free := e.FreePlaces()
+	for _, seat := range seatsOnly(seats) {
+		if e.isExempt(e.plan, seat) && e.Status(seat) == Available {
+			free--
+		}
+	}
+	return free
+}
+
+// noteGranted is noteTaken for a new hold. freeBefore is from freeBeside.
+func (e *Event) noteGranted(holder []byte, freeBefore uint32) {
 	e.room.Promises.NoteTaken(holder, int(freeBefore)-int(e.FreePlaces()))
 }
+
+// The following methods leave out exempt seats.
 
 // GeneralAmong returns how many of the listed seats and places would come from the general sale. Standing places come from the
 // named channel first, if there is one. Read-only.
@@ -125,7 +180,7 @@ func (e *Event) generalAmong(seats []uint32, channel uint8) (places int) {
 		if area, quantity, inArea := SplitCode(code); inArea {
 			ofChannel := e.PlacesIn(area, Reach{Channel: channel, Only: true})
 			places += int(quantity - min(quantity, ofChannel))
-		} else if e.Status(code) == Available {
+		} else if e.Status(code) == Available && !e.isExempt(e.plan, code) {
 			places++
 		}
 	}
@@ -139,7 +194,7 @@ func (e *Event) GeneralOnReturn(hold uint32, has, dropped []uint32) (places int)
 		if area, quantity, inArea := SplitCode(code); inArea {
 			ofChannel, _ := e.lots.Of(hold, area)
 			places += int(min(quantity, PlacesIn(has, area)-ofChannel)) // a hold gives up a channel's places last
-		} else if e.statusWhenFree(code) == Available {
+		} else if e.statusWhenFree(code) == Available && !e.isExempt(e.plan, code) {
 			places++
 		}
 	}
@@ -165,7 +220,7 @@ func (e *Event) seatsAllottedBy(changes ChannelChanges) (allotted seating.SeatSe
 
 		for _, runs := range []SeatRuns{change.Seats, change.IfFree} {
 			for seat := range runs.All() {
-				if !allotted.Has(seat) && e.Status(seat) == Available {
+				if !allotted.Has(seat) && e.Status(seat) == Available && !e.isExempt(e.plan, seat) {
 					fromGeneral++
 				}
 				allotted.Add(seat)
@@ -183,7 +238,7 @@ func (e *Event) releasedBy(change *ChannelChange, allotted seating.SeatSet) (pla
 		return 0
 	}
 	for seat := range e.seatsOfChannel(no) {
-		if !allotted.Has(seat) && !e.isTaken(seat) {
+		if !allotted.Has(seat) && !e.isTaken(seat) && !e.isExempt(e.plan, seat) {
 			places++
 		}
 	}
@@ -209,6 +264,11 @@ func (e *Event) GeneralLostToChart(plan *seating.Plan) int {
 			freeAfter++
 		}
 	}
+	for _, seat := range e.exemptIn(plan) {
+		if seat >= e.seats || e.Status(seat) == Available || !e.offers(seat) {
+			freeAfter--
+		}
+	}
 
 	for i := range plan.Areas() {
 		capacity := e.CapacityIn(plan, uint32(i))
@@ -218,5 +278,5 @@ func (e *Event) GeneralLostToChart(plan *seating.Plan) int {
 		}
 		freeAfter += capacity - min(capacity, used)
 	}
-	return int(e.FreePlaces()) - int(freeAfter)
+	return int(e.Promisable()) - int(freeAfter)
 }

@@ -36,6 +36,7 @@ type Plan struct {
 	plain      SeatSet // neither accessible nor companion
 	accessible countedSet
 	companion  countedSet // companion seats that are not accessible
+	special    []uint32   // the numbers of the seats in both sets, ascending
 	inCategory classSets
 	inSection  classSets
 }
@@ -124,6 +125,9 @@ func (p *Plan) Seat(seat uint32) PlanSeat {
 	}
 }
 
+// Special returns the numbers of the accessible and companion seats, ascending. Callers must not write to the slice.
+func (p *Plan) Special() []uint32 { return p.special }
+
 // besidePrevious reports whether a seat has a neighbour before it in its stretch. It accepts Seats().
 func (p *Plan) besidePrevious(seat uint32) bool {
 	return seat < p.Seats() && !p.stretches.starts.Has(seat)
@@ -148,13 +152,17 @@ func (p *Plan) build() *Plan {
 		switch seat := uint32(i); {
 		case t&isAccessible != 0:
 			accessible.Add(seat)
+			p.special = append(p.special, seat)
 		case t&isCompanion != 0:
 			companion.Add(seat)
+			p.special = append(p.special, seat)
 		default:
 			p.plain.Add(seat)
 		}
 	}
 	p.accessible, p.companion = counted(accessible), counted(companion)
+	p.toNumbers(p.special)
+	slices.Sort(p.special)
 	p.inCategory = newClassSets(p.category)
 	p.inSection = newClassSets(p.section)
 	p.inWhole = p.wholeSeats()

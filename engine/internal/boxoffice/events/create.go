@@ -151,7 +151,7 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *sett
 			set.ChartID, chart.MaxAreas, chart.MaxGroups)
 	}
 	priceWarnings := slices.Concat(set.PriceWarnings(index.Chart()), set.PresalePriceWarnings(nil, m.Wall()), m.chargeWarnings(set))
-	warnings := slices.Concat(priceWarnings, vouchers.WarningsOf(set.Vouchers), set.GuestWarnings(), set.GuaranteeWarnings(index), set.ProductWarnings(nil, index))
+	warnings := slices.Concat(priceWarnings, vouchers.WarningsOf(set.Vouchers), set.GuestWarnings(), set.ProductWarnings(nil, index))
 	return set, warnings, m.assignGroup(ctx, assignment, key)
 }
 

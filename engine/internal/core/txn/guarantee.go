@@ -11,7 +11,7 @@ func (v View) BrokenPromises() []chart.Problem {
 	if missing == 0 {
 		return nil
 	}
-	free := v.Inventory().FreePlaces()
+	free := v.Inventory().Promisable()
 	promised := free + missing
 	return []chart.Problem{{
 		Where:   "waiting_room.guarantee",
