@@ -32,6 +32,7 @@ func (r *Room) admit(now int64, limit int) uint32 {
 		r.credit = r.creditNow(now) - int64(admitted)*creditPerAdmission
 		r.creditAt = now
 		r.admissions.add(now, admitted)
+		r.chargeFamily(now, admitted)
 		r.version++
 	}
 	return admitted
@@ -131,6 +132,14 @@ func (r *Room) vacateSlot(number uint32) {
 }
 
 func (r *Room) allowedAdmissions(now int64) uint32 {
+	allowed := r.allowedByOwnLimits(now)
+	if allowed == 0 {
+		return 0
+	}
+	return min(allowed, r.shareOfTotal(now))
+}
+
+func (r *Room) allowedByOwnLimits(now int64) uint32 {
 	if r.phase == Before || r.state == Paused || r.state == Closed || r.postponedUntil(now) > 0 {
 		return 0
 	}

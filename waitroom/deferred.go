@@ -111,7 +111,7 @@ func (r *Room) spareAdmissions(now int64) uint32 {
 	if r.phase != Opened || len(r.deferred.byMark) == 0 || r.countInside() >= half {
 		return 0
 	}
-	return min(half-r.countInside(), r.coveredByHalf(now))
+	return min(half-r.countInside(), r.spaceInFamily(now, halfRoom), r.coveredByHalf(now))
 }
 
 // countActive returns how many tickets count against MaxActive.

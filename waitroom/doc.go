@@ -37,7 +37,7 @@
 //	invitation.go          only buyers with a code may join
 //	request.go, offer.go   a buyer asks for seats while waiting, and the admission holds them
 //	contact.go             a buyer is mailed at the admission
-//	channel.go             a sales channel has a room of its own
+//	channel.go             a sales channel has a room of its own; total.go makes all share the limits
 //	deferred.go            the guests of one network get only a share of the tickets
 //	guarantee.go           an admission promises places
 //	parked.go              a guest's turn waits until the network may hold those places

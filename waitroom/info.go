@@ -37,7 +37,8 @@ func (r *Room) Info(now int64) RoomInfo {
 		Deferred: r.inState[Deferred],
 		Admitted: r.inState[Admitted],
 		InShop:   r.inState[InShop],
-		Active:   r.countActive(),
+		Active:   max(r.countActive(), r.cfg.MaxActive-min(r.cfg.MaxActive, r.spaceInFamily(now, wholeRoom))),
+		Rivals:   r.countRivals(now),
 		Promised: r.promised,
 
 		Invitations: uint32(len(general.invited.byCode)),
@@ -94,7 +95,8 @@ type RoomInfo struct {
 	InShop   uint32
 	Over     uint64 // ended: expired, timed out, left, finished or barred
 
-	Active uint32 // the Admitted and InShop tickets that count against Config.MaxActive
+	Active uint32 // how much of Config.MaxActive is not free, because of this room's tickets or those of its family
+	Rivals uint32 // the other rooms of the family that have somebody to admit, and take turns with this one
 
 	Promised        uint32 // the free places that a guarantee keeps for the admitted buyers
 	Covered         uint32 // with Config.Guarantee: how many more tickets the free places allow inside
@@ -110,6 +112,9 @@ type RoomInfo struct {
 	GaveUpNear     uint32 // the tickets in GaveUpMinute that were Near
 	WindowMS       int64  // how long the room has been admitting without interruption, ms; at most 60,000
 }
+
+// Limits returns the current MaxActive and NewPerMinute. It costs less than Info.
+func (r *Room) Limits() (maxActive, newPerMinute uint32) { return r.cfg.MaxActive, r.cfg.NewPerMinute }
 
 // Version returns a number that increases when the room or one of its tickets changes.
 func (r *Room) Version() uint64 { return r.version }

@@ -168,9 +168,8 @@ func (r *Room) nextDue(now int64) int64 {
 	}
 
 	// If only the rate limits hold tickets back, any moment may be the next turn.
-	admits := r.phase != Before && r.state != Paused && r.state != Closed
-	hasSpace := r.countActive() < r.cfg.MaxActive
-	if !admits || !hasSpace || !anybodyWaits {
+	hasSpace := r.countActive() < r.cfg.MaxActive && r.spaceInFamily(now, wholeRoom) > 0
+	if !r.admits() || !hasSpace || !anybodyWaits {
 		return next
 	}
 	if r.hasNext(now) && r.coveredAdmissions(now) > 0 { // a room that guarantees places also needs enough free ones

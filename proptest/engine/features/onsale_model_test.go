@@ -51,6 +51,12 @@ func (s *onsale) settle() {
 		}
 		s.admit(channel)
 	}
+	for more := len(s.channels) > 1; more; { // lines that take turns need several steps
+		more = false
+		for _, channel := range s.channels {
+			more = s.admit(channel) > 0 || more
+		}
+	}
 	s.serveWaiters()
 }
 
@@ -65,10 +71,10 @@ func (s *onsale) end(v *visitor, as engine.QueueState) {
 }
 
 // admit admits the visitors of a line one by one, so each sees what the earlier ones have left.
-func (s *onsale) admit(channel string) {
-	hasRoom := func() bool {
-		return !s.paused && s.hasOpened(channel) && len(s.line(channel, (*visitor).inside)) < s.maxActive
-	}
+func (s *onsale) admit(channel string) (admitted int) {
+	s.opened[channel] = s.hasOpened(channel)
+	quota := s.quota(channel)
+	hasRoom := func() bool { return admitted < quota }
 	if hasRoom() && s.line(channel, (*visitor).asks) != nil {
 		s.sawIf(s.serveWaiters(), "waiting list before a request")
 	}
@@ -77,6 +83,8 @@ func (s *onsale) admit(channel string) {
 		if !hasRoom() || s.possible(v) == nil {
 			continue
 		}
+		admitted++
+		s.admissions[channel] = append(s.admissions[channel], s.clock.Now().UnixMilli()/100)
 		v.state = engine.QueueAdmitted
 		v.deadline = s.clock.Now().Add(s.firstUse)
 		if v.request != nil {
@@ -84,6 +92,36 @@ func (s *onsale) admit(channel string) {
 		}
 	}
 	s.sawIf(len(s.orders) > before+1, "offer after another in its entry")
+	return admitted
+}
+
+func (s *onsale) admits(channel string) bool { return !s.paused[channel] && s.opened[channel] }
+
+// quota returns how many visitors a line may admit at once. The lines share the room's space, and take turns if it is scarce.
+func (s *onsale) quota(channel string) int {
+	space := s.maxActive - len(where(s.visitors, (*visitor).inside))
+	if !s.admits(channel) {
+		return 0
+	}
+	for _, other := range s.channels {
+		waiting := s.line(other, (*visitor).waits)
+		competes := other != channel && s.admits(other) && slices.ContainsFunc(waiting, func(v *visitor) bool { return s.possible(v) != nil })
+		switch {
+		case !competes || len(waiting)+len(s.line(channel, (*visitor).waits)) <= space:
+		case slices.Compare(s.turn(other), s.turn(channel)) < 0:
+			return 0
+		default:
+			return (space + 1) / 2
+		}
+	}
+	return space
+}
+
+// turn returns a key that is lowest for the line whose turn it is.
+func (s *onsale) turn(channel string) []int64 {
+	all := s.admissions[channel]
+	lastMinute := where(all, func(at int64) bool { return at >= s.clock.Now().UnixMilli()/100-600 })
+	return []int64{slices.Max(append([]int64{0}, all...)), int64(len(lastMinute)), int64(slices.Index(s.channels, channel))}
 }
 
 // misses are the reasons against an offer. Of those at several nights, a visitor is told the last in this list.
@@ -237,7 +275,7 @@ func sorted(list []string) string { return fmt.Sprint(slices.Sorted(slices.Value
 func (s *onsale) serveWaiters() (offered bool) {
 	for _, n := range s.shows {
 		p := n.waiter
-		if p == nil || p.tried == n.chances() || s.paused || slices.ContainsFunc(p.behind, (*visitor).live) {
+		if p == nil || p.tried == n.chances() || s.paused[""] || slices.ContainsFunc(p.behind, (*visitor).live) {
 			continue
 		}
 		p.tried = n.chances()

@@ -251,15 +251,15 @@ func (s *onsale) whilePaused(do func()) {
 	set := func(state string) {
 		s.log("the room is", state)
 		must(s.e.Rooms().SetRoom(staff, s.shows[0].id, engine.RoomChange{State: &state}))
-		s.paused = state == "paused"
+		for _, channel := range s.channels {
+			s.paused[channel] = state == "paused"
+			s.admit(channel)
+		}
 	}
 	set("paused")
 	do()
 	s.verify()
 	set("open")
-	for _, channel := range s.channels {
-		s.admit(channel)
-	}
 }
 
 func (s *onsale) changeEvent() {

@@ -48,7 +48,11 @@ type onsale struct {
 	shows    []*show
 	channels []string   // of the lines, oldest first; "": the general one
 	visitors []*visitor // those of one line are in its order
-	paused   bool
+
+	// These are by line.
+	paused     map[string]bool
+	opened     map[string]bool    // a line opens with its first step after its time
+	admissions map[string][]int64 // their times, in tenths of a second
 
 	maxActive               int
 	firstUse, session, life time.Duration // life is that of a hold
@@ -115,6 +119,7 @@ func openOnsale(w *world) *onsale {
 	minutes := func(from ...time.Duration) time.Duration { return property.Pick(w, from...) * time.Minute }
 	s := &onsale{
 		world: w, room: &room{used: map[string]bool{}}, channels: []string{""}, maxActive: property.Pick(w, 2, 3, 100),
+		paused: map[string]bool{}, opened: map[string]bool{}, admissions: map[string][]int64{},
 		firstUse: minutes(1, 3), session: minutes(2, 4), life: minutes(2, 5),
 		orphans: property.Pick(w, engine.OrphansAllow, engine.OrphansAvoid, engine.OrphansForbid),
 	}

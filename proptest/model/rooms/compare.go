@@ -53,12 +53,12 @@ func (m *Model) compareInfo(r *waitroom.Room, now int64) error {
 		No: m.No, ID: m.ID, Events: m.Events, Config: m.Cfg, State: m.State, Reason: m.Reason, Message: m.Message, Phase: m.Phase, Pace: m.Pace,
 		Version: got.Version, KeyNo: m.KeyNo, Epoch: got.Epoch, Secret: [32]byte{7}, Eras: got.Eras, Joined: uint64(len(m.Tickets)),
 		InLobby: uint32(m.count(waitroom.InLobby)), Waiting: uint32(m.count(waitroom.Waiting)), Possible: uint32(m.countPossible()),
-		Admitted: uint32(m.count(waitroom.Admitted)), InShop: uint32(m.count(waitroom.InShop)), Active: uint32(m.count(waitroom.Admitted, waitroom.InShop)),
+		Admitted: uint32(m.count(waitroom.Admitted)), InShop: uint32(m.count(waitroom.InShop)), Active: uint32(int(m.Cfg.MaxActive) - m.space(now)),
 		Over:           uint64(m.count(waitroom.Lapsed, waitroom.TimedOut, waitroom.GaveUp, waitroom.Finished, waitroom.Forgotten)),
 		AdmittedMinute: uint32(lastMinute(m.Admissions, now)), GaveUpMinute: uint32(lastMinute(m.GaveUp, now)),
 		Invitations: uint32(len(invitations)), Invited: uint32(len(slices.DeleteFunc(slices.Clone(invitations), func(v *Invitation) bool { return v.Holder == "" }))),
 		Near: uint32(m.near()), GaveUpNear: uint32(lastMinute(m.GaveUpNear, now)), Pacing: m.Pacing,
-		General: m.General, Channel: m.Channel, TakesRequests: m.TakesRequests, Names: m.Names, Requests: uint32(len(m.requests())),
+		Rivals: uint32(len(m.rivals(now))), General: m.General, Channel: m.Channel, TakesRequests: m.TakesRequests, Names: m.Names, Requests: uint32(len(m.requests())),
 	}
 	for i, e := range m.Events {
 		if m.supply(e).Left {

@@ -35,7 +35,80 @@ func (m *Model) isAdmitting() bool {
 	return m.State == waitroom.Open || m.State == waitroom.Draining
 }
 
+// sharing returns the lines that share the general room's limits, or nil if m has them to itself.
+func (m *Model) sharing(now int64) []*Model {
+	lines := m.general().family()
+	if len(lines) < 2 || !slices.ContainsFunc(m.Events, func(e uint32) bool { return !m.stock.Over(e, now) }) {
+		return nil
+	}
+	return lines
+}
+
+// space returns how many more holders may be inside, by the line's own limit and the room's.
+func (m *Model) space(now int64) int {
+	own := int(m.Cfg.MaxActive) - m.count(waitroom.Admitted, waitroom.InShop)
+	if m.sharing(now) == nil {
+		return own
+	}
+	return min(own, max(0, m.totalSpace(now)))
+}
+
+func (m *Model) totalSpace(now int64) int {
+	space := int(m.general().Cfg.MaxActive)
+	for _, line := range m.sharing(now) {
+		space -= line.count(waitroom.Admitted, waitroom.InShop)
+	}
+	return space
+}
+
+// rivals returns the other lines that admit, and have somebody to admit.
+func (m *Model) rivals(now int64) []*Model {
+	return slices.DeleteFunc(m.sharing(now), func(line *Model) bool {
+		return line == m || line.Phase == waitroom.Before || !line.isAdmitting() || line.countPossible() == 0
+	})
+}
+
 func (m *Model) allowed(now int64) int {
+	own := m.allowedAlone(now)
+	lines := m.sharing(now)
+	if lines == nil {
+		return own
+	}
+
+	general := m.general()
+	total := int(general.Cfg.NewPerMinute)
+	for _, line := range lines {
+		total -= lastMinute(line.Admissions, now)
+	}
+	total = max(0, min(total, m.totalSpace(now)))
+	if !general.Cfg.Auto {
+		general.addCredit(now)
+		total = min(total, int(general.Credit/creditPerAdmission))
+	}
+
+	// If that is not enough for everybody, the line whose turn it is takes its part.
+	competing := append(slices.DeleteFunc(m.rivals(now), func(line *Model) bool { return line.allowedAlone(now) == 0 }), m)
+	waiting := 0
+	for _, line := range competing {
+		waiting += line.count(waitroom.Waiting)
+	}
+	if waiting <= total {
+		return min(own, total)
+	}
+	first := slices.MinFunc(competing, func(a, b *Model) int { return slices.Compare(a.turn(now), b.turn(now)) })
+	if first != m {
+		return 0
+	}
+	return min(own, (total+len(competing)-1)/len(competing))
+}
+
+// turn returns a key that is lowest for the line whose turn it is.
+func (m *Model) turn(now int64) []int64 {
+	latest := slices.Max(append([]int64{0}, m.Admissions...))
+	return []int64{latest / 100, int64(lastMinute(m.Admissions, now)), int64(m.No)}
+}
+
+func (m *Model) allowedAlone(now int64) int {
 	m.addCredit(now)
 	if m.Phase == waitroom.Before || !m.isAdmitting() {
 		return 0
@@ -75,6 +148,9 @@ func (m *Model) admit(now int64, limit int) (done int) {
 		t.Deadline = now + m.Cfg.FirstUse
 		m.Admissions = append(m.Admissions, now)
 		m.Credit -= creditPerAdmission
+		if general := m.general(); general != m && m.sharing(now) != nil && !general.Cfg.Auto {
+			general.Credit -= creditPerAdmission
+		}
 		m.sawIf(done > 0 && t.Request.Quantity > 0, "offer later in an entry")
 		m.sawIf(m.Cfg.Standalone && !m.stock.Left(m.Events[0], now), "admission without stock")
 		m.serve(t)

@@ -35,7 +35,7 @@ paths:
         of a network are deferred, the next of that kind gets 429 [`network_limit`](/docs/api/errors#network_limit). With a guarantee, a
         guest is also deferred at their turn, [until the network may hold the promised places](/docs/reference/waiting-room#deferred-tickets).
 
-        Each channel can have a line of its own, with its own lobby, draw and limits. It admits to the channel's seats, and to all
+        Each channel can have a line of its own, with its own lobby and draw. It admits to the channel's seats, and to all
         seats during a [presale](/docs/api/events#presale) with `all_seats`. `channel_key` or `channel` chooses it. Without them, a buyer
         joins the earliest presale of their token's channels that has not ended, or else the general line. A holder can wait in both.
       parameters:
@@ -251,7 +251,8 @@ paths:
       description: |
         For operators. Updates the settings given in the body, effective from the next admission.
         [Run an on-sale](/docs/guides/waiting-room#run-an-on-sale) explains when to change what.
-        A change without `line` also applies to the lines of channels, except for `pace`.
+        A change without `line` also applies to the lines of channels, except for `pace`. With `line`, the limits can only
+        restrict that line further, since those of the room count all lines together.
       parameters:
       - {$ref: '#/components/parameters/RoomEventID'}
       - {$ref: '#/components/parameters/Line'}

@@ -101,6 +101,13 @@ func inputOf(info *waitroom.RoomInfo) estimateInput {
 		shop.MaxActive = info.Admitted + info.InShop + info.Covered
 		in.Free = int(info.Covered)
 	}
+
+	// Lines that compete for the room's limits get equal parts.
+	if lines := 1 + info.Rivals; lines > 1 {
+		shop.MaxActive = (shop.MaxActive + info.Rivals) / lines
+		in.Free /= int(lines)
+		in.PerMin /= float64(lines)
+	}
 	in.Turnover = turnover(&shop)
 	in.AllFit = in.Free > 0 && in.Free >= int(info.InLobby+info.Waiting)
 	in.InBursts = in.AllFit || isBallot(&shop) || !hasTurnedOver(info) || in.isBelowLimits(&shop)
@@ -188,7 +195,7 @@ func turnover(c *waitroom.Config) float64 {
 func KnownPerMinute(info *waitroom.RoomInfo) int {
 	in := inputOf(info)
 	if in.AllFit {
-		return int(info.Pace)
+		return int(math.Ceil(in.PerMin))
 	}
 	if _, measured := in.rate(); !measured {
 		return 0
