@@ -135,6 +135,7 @@ const (
 // describe returns an event's current state. withChannels is only for callers who may change the event.
 func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.Reader, withChannels bool) (ev Event, err error) {
 	var cancelled boxoffice.Cancellation
+	var current *catalog.Event // ref may have older settings
 	now := e.cfg.Clock.Wall()
 	if withChannels || ref.OverridesVouchers {
 		// An evicted event keeps only a summary in memory, which lacks channels and vouchers.
@@ -143,6 +144,7 @@ func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.
 
 	if err := reader.ViewHead(ctx, ref, func(v txn.View) error {
 		ev = eventOf(v, now)
+		current = v.Event
 		cancelled = v.Office.Cancellation(v.No)
 		ev.PriceSettings, ev.Audience = pricesFor(identityFrom(ctx), v.Event)
 		ev.Uniform = isUniform(v.Event)
@@ -154,6 +156,12 @@ func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.
 		}
 		return nil
 	}); err != nil {
+		return Event{}, err
+	}
+
+	const loadArchived = false
+	ev.WaitingRoom, err = events.PresentRoom(current, loadArchived)
+	if err != nil {
 		return Event{}, err
 	}
 
@@ -192,7 +200,7 @@ func eventOf(v txn.View, now time.Time) Event {
 		EventID: v.ID, StockID: s.StockID, VenueID: s.VenueID, EventDate: s.EventDate, ShowTime: s.ShowTime, Space: s.Space, Timezone: s.Timezone,
 		StartsAt: s.StartsAt, ChartID: s.ChartID, ChartSHA256: v.ChartSHA, Name: s.Name, Series: s.Series, OffsaleAt: localtime.Optional(v.Offsale),
 		HoldSeconds: s.HoldSeconds, Prices: maps.Clone(s.Prices), Unpublished: s.Unpublished, HasVouchers: vouchers.Any(v), Resale: s.Resale,
-		KeepAfterDecline: s.KeepAfterDecline, CancelOnDispute: s.CancelOnDispute, Strategy: s.Strategy, Orphans: s.Orphans, WaitingRoom: s.WaitingRoom,
+		KeepAfterDecline: s.KeepAfterDecline, CancelOnDispute: s.CancelOnDispute, Strategy: s.Strategy, Orphans: s.Orphans,
 		GuestCheckout: s.GuestCheckout, ConfirmEmail: s.ConfirmEmail, MailTo: s.MailTo, PairCompanions: s.PairCompanions, PresaleAt: localtime.Optional(s.FirstPresale()),
 		SettingsVersion: v.Version, CreatedAt: unixMilli(v.Created), Epoch: v.Epoch, Status: statusAt(s.StartsAt, v.Offsale, now),
 		Version: seats.Version(), Areas: areaCounts(v.Event, seats),

@@ -403,3 +403,43 @@ func TestRoomOfOldEvent(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestEventHasThePresentLimitsOfItsRoom(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	night := engine.EventSpec{Series: "run", WaitingRoom: waitingRoom(nil)}
+	e, ids := openHouse(t, engine.Config{Groups: 1}, night, night)
+	setRoom(t, e, ids[0], engine.RoomChange{MaxActive: new(7), NewPerMinute: new(30)})
+	wantLimits := func(what string, ev engine.Event, err error) {
+		t.Helper()
+		if err != nil {
+			t.Errorf("%s: %v", what, err)
+		} else if w := ev.WaitingRoom; w.MaxActive != 7 || w.NewPerMinute != 30 {
+			t.Errorf("%s has the room %+v", what, w)
+		}
+	}
+	shown, err := e.Event(ctx, ids[1])
+	wantLimits("the other night", shown, err)
+
+	// Settings may be sent as they were read, or as they were first written.
+	present := waitingRoom(func(w *engine.WaitingRoom) {
+		w.MaxActive = 7
+		w.NewPerMinute = 30
+	})
+	for i, room := range []*engine.WaitingRoom{present, night.WaitingRoom} {
+		ev, err := change(t, e, ids[0], func(s *engine.EventSpec) { s.WaitingRoom = room })
+		wantLimits("a changed night", ev, err)
+		ev, err = e.CreateEvent(ctx, engine.EventSpec{VenueID: "house", ChartID: "house", Series: "run", EventDate: fmt.Sprint("2099-07-0", i+1), WaitingRoom: room})
+		wantLimits("a new night", ev, err)
+	}
+	wantInvalid(t, "other limits", errOf(e.ChangeEvent(ctx, editRoom(ids[0], func(w *engine.WaitingRoom) { w.MaxActive = 8 }))), "waiting_room")
+
+	for i, series := range []string{"run", "another"} {
+		ev, err := e.CopyEvent(ctx, engine.EventCopy{EventID: ids[0], Change: func(s *engine.EventSpec) error {
+			s.EventDate = fmt.Sprint("2099-08-0", i+1)
+			s.Series = series
+			return nil
+		}})
+		wantLimits("a copy", ev, err)
+	}
+}

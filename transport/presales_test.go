@@ -81,3 +81,11 @@ func TestAWaitingRoomHasFewLines(t *testing.T) {
 	}
 	join(15).fails(409, "too_many_lines")
 }
+
+func TestNewLimitsOfARoomReachCopiesOfItsEvent(t *testing.T) {
+	h := newServer(t)
+	event := "/v1/events/" + h.event("2099-06-01", withIdleRoom)
+	tag := h.get(event).header.Get("ETag")
+	h.patch(event+"/room", `{"max_active":7}`).is(200)
+	h.get(event, "If-None-Match: "+tag).is(200).field("waiting_room.max_active", 7)
+}

@@ -101,6 +101,9 @@ func settingsTag(e *engine.Event) string {
 	if e.ResaleClosed { // this can change without any seat changing: when a booking is cancelled whose seats are all for resale
 		tag += ".r"
 	}
+	if w := e.WaitingRoom; w != nil { // new limits do not advance SettingsVersion
+		tag += "." + response.Itoa(uint64(w.MaxActive)) + "." + response.Itoa(uint64(w.NewPerMinute))
+	}
 	if r := e.Refunds; r != nil {
 		tag += fmt.Sprintf(".%d.%d.%d.%d.%d", r.Total, r.Done, r.Failed, r.Owed, r.WithShop)
 	}

@@ -43,7 +43,7 @@ func (n *node) createDefaultRoom(ctx context.Context) error {
 
 // replaceCancelled replaces the cancelled event by a new one with the same room, since a cancellation is final.
 func (n *node) replaceCancelled(ctx context.Context, room engine.WaitingRoom) error {
-	current, err := n.Engine.Rooms().Room(ctx, eventID) // the event has only the room's first limits
+	current, err := n.Engine.Rooms().Room(ctx, eventID) // the event lacks the limits of an archived room
 	if err != nil {
 		return err
 	}

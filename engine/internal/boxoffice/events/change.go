@@ -113,9 +113,6 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 	}
 
 	// Warn only about what the change introduces.
-	if !ref.Settings.Guarantees() {
-		warnings = append(warnings, next.GuaranteeWarnings(ref.Chart.Shown())...)
-	}
 	if !ref.Settings.IsUnprotected() {
 		warnings = append(warnings, next.GuestWarnings()...)
 	}
@@ -135,6 +132,14 @@ func SpecOf(ref *catalog.Event) (settings.Spec, error) {
 	spec, err := ref.Settings.DeepCopy()
 	if err != nil {
 		return spec, err
+	}
+	if spec.WaitingRoom != nil {
+		present, err := PresentRoom(ref, evenIfArchived)
+		if err != nil {
+			return spec, err
+		}
+		spec.WaitingRoom.MaxActive = present.MaxActive
+		spec.WaitingRoom.NewPerMinute = present.NewPerMinute
 	}
 	spec.Channels = make(map[string]eventspec.Channel)
 	err = txn.Group(ref.Replicas, ref.Group, func(s *shard.State) {
@@ -159,6 +164,10 @@ func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*
 	}
 	if spec.Limits != nil && spec.Limits.IsEmpty() {
 		spec.Limits = nil // its last limit was removed
+	}
+	spec.WaitingRoom, err = withStoredLimits(ref, spec.WaitingRoom)
+	if err != nil {
+		return nil, err
 	}
 	next, err := ref.Settings.Changed(&spec)
 	if err != nil {

@@ -167,8 +167,14 @@ func (m *Manager) nameFor(ctx context.Context, eventID string) string {
 }
 
 func (m *Manager) checkSharing(ctx context.Context, set *settings.Settings, sharing []*catalog.Event) error {
+	if len(sharing) == 0 {
+		return nil
+	}
+	room, err := withStoredLimits(sharing[0], set.WaitingRoom)
 	switch {
-	case len(sharing) > 0 && !settings.SameRoom(sharing[0].Settings.WaitingRoom, set.WaitingRoom):
+	case err != nil:
+		return err
+	case !settings.SameRoom(sharing[0].Settings.WaitingRoom, room):
 		return input.Invalid("waiting_room", "differs from that of %s: the events of series %s share one", m.nameFor(ctx, sharing[0].ID), set.Series)
 	case len(sharing) >= waitroom.MaxNights:
 		return input.Invalid("waiting_room.scope", "series %s already has %d events that share a waiting room, which is the maximum: use the scope event, or another series", set.Series, len(sharing))

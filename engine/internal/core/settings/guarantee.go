@@ -1,8 +1,6 @@
 package settings
 
 import (
-	"fmt"
-
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/core/input"
@@ -54,27 +52,4 @@ func (s *Settings) CheckGuarantee(x *chart.Index) error {
 		return input.Invalid("waiting_room.guarantee", "cannot be kept on a chart with tables or boxes that are sold whole, since their seats cannot be promised one by one")
 	}
 	return nil
-}
-
-func (s *Settings) GuaranteeWarnings(x *chart.Index) []chart.Problem {
-	if !s.Guarantees() {
-		return nil
-	}
-	special := 0
-	for _, section := range x.Chart().Sections {
-		for _, row := range section.Rows {
-			for _, seat := range row.Seats {
-				if seat.Accessible || seat.Companion {
-					special++
-				}
-			}
-		}
-	}
-	if special == 0 {
-		return nil
-	}
-	return []chart.Problem{{
-		Where:   "waiting_room.guarantee",
-		Problem: fmt.Sprintf("the chart's wheelchair spaces and companion seats (%d) can be promised to any buyer while they are on general sale: keep them in a channel", special),
-	}}
 }
