@@ -142,6 +142,21 @@ func (s *onsale) touch() {
 	}
 }
 
+// acceptAfterImports uses up the limit of a buyer who has an offer. Random steps rarely do that.
+func (s *onsale) acceptAfterImports() {
+	v, ok := pick(s, where(s.visitors, (*visitor).isPending))
+	if !ok {
+		return
+	}
+	for range 3 {
+		s.importFor(v.offer.night(), v.holder)
+	}
+	s.log("accept", v.String())
+	_, err := s.e.AcceptHold(staff, engine.AcceptRequest{HoldID: v.offer.holdID, HolderID: v.holder})
+	s.expect("accept", err, s.enter(v))
+	s.verify()
+}
+
 // shop claims the best seats with an admission.
 func (s *onsale) shop() {
 	v, ok := pick(s, where(s.visitors, func(v *visitor) bool { return v.inside() && s.sells(v.shows[0], v.channel) }))

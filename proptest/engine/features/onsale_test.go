@@ -37,6 +37,7 @@ func TestRequestsFromSeeds(t *testing.T) {
 				s.reopen()
 			}
 		}
+		s.acceptAfterImports()
 		return nil
 	}))
 }

@@ -354,8 +354,11 @@ func (w *world) issue(tickets []*ticket, b *engine.Booking, reissue bool) {
 
 // importBooking imports an order with prices of its own. The rules of the event do not apply.
 func (w *world) importBooking() {
-	n := w.pickNight()
-	o := &order{holder: property.Pick(w, holders...), imported: true, terms: map[*night]terms{n: {prices: n.prices}}}
+	w.importFor(w.pickNight(), property.Pick(w, holders...))
+}
+
+func (w *world) importFor(n *night, holder string) {
+	o := &order{holder: holder, imported: true, terms: map[*night]terms{n: {prices: n.prices}}}
 	o.tickets = w.wish(o, n)
 	o.nights = []*night{n}
 	o.surplus = property.Pick[int64](w, 0, 300)
