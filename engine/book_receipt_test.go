@@ -2,7 +2,9 @@ package engine_test
 
 import (
 	"context"
+	"errors"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -179,4 +181,42 @@ func TestUnfinishedReceiptBlamesNoProvider(t *testing.T) {
 		t.Errorf("the error is %q, with the code %s, retryable %t", err, engine.Code(err), engine.Retryable(err))
 	}
 	must(o.Book(t.Context(), r))(t)
+}
+
+// slowExternal records a payment after its hold has expired.
+type slowExternal struct {
+	*payment.External
+	delay func()
+}
+
+func (x slowExternal) Authorize(ctx context.Context, c payment.Charge) (payment.Payment, error) {
+	x.delay()
+	return x.External.Authorize(context.WithoutCancel(ctx), c)
+}
+
+func TestOldRetryOfALatePaymentNamesItsBooking(t *testing.T) {
+	var o ownCheckout
+	o = newOwnCheckout(t, slowExternal{must(payment.NewExternal())(t), sync.OnceFunc(func() { o.clock.Advance(time.Hour) })})
+	unpaid := hold(t, o.Engine, o.event, "dear")
+	r := engine.BookRequest{HoldID: hold(t, o.Engine, o.event, "cheap").HoldID, PaymentMethod: "external", Receipt: engine.Receipt{Reference: "order-1"}}
+	sold := must(o.Book(t.Context(), r))(t)
+	if sold.HoldID == r.HoldID {
+		t.Fatal("the payment was not late")
+	}
+
+	// Holds and checkouts are forgotten in whole pages.
+	for range 64 {
+		filler := must(o.Book(t.Context(), engine.BookRequest{HoldID: hold(t, o.Engine, o.event, "dear").HoldID, PaymentMethod: "cash"}))(t)
+		must(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: filler.BookingID}))(t)
+	}
+	o.clock.Advance(26 * time.Hour)
+	enginetest.Drain(t, o.Engine)
+
+	_, err := o.Book(t.Context(), r)
+	if booked, ok := errors.AsType[*engine.AlreadyBookedError](err); !ok || booked.BookingID != sold.BookingID {
+		t.Errorf("the retry: %v", err)
+	}
+	r.HoldID = unpaid.HoldID
+	r.Receipt.Reference = "order-2"
+	wantRefusal(t, "another payment", errOf(o.Book(t.Context(), r)), engine.ErrUnknownHold)
 }

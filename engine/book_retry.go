@@ -25,6 +25,9 @@ func (e *instance) bookedBefore(ctx context.Context, r *BookRequest, rejection e
 	}
 
 	ref, number, sold, err := e.settledBooking(ctx, r.HoldID, &paid)
+	if prepaid && errors.Is(err, ErrUnknownHold) {
+		return Booking{}, e.nameLateSale(ctx, r, paid.Reference, rejection)
+	}
 	if replicas.IsRejection(err) {
 		return Booking{}, rejection
 	}
