@@ -333,7 +333,7 @@ func (e *instance) checkInPass(ctx context.Context, r *CheckinRequest, cmd *boxo
 		return Checkin{}, err
 	}
 
-	night, err := tickets.NightAt(ctx, first, pass, r.EventID, e.timeOfScan(r))
+	night, err := e.nightOfScan(ctx, first, pass, r)
 	if err != nil {
 		return Checkin{}, err
 	}
@@ -364,6 +364,21 @@ func (e *instance) checkInPass(ctx context.Context, r *CheckinRequest, cmd *boxo
 		}
 		return nil
 	})
+}
+
+// nightOfScan returns tomorrow's night for a keyed entry that comes a day early. checkIn then rejects it in that night's log, so
+// that an attempt which is delayed until tomorrow cannot use the ticket up.
+func (e *instance) nightOfScan(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef, r *CheckinRequest) (*catalog.Event, error) {
+	at := e.timeOfScan(r)
+	night, err := tickets.NightAt(ctx, first, pass, r.EventID, at)
+	isKeyedEntry := r.IdempotencyKey != "" && !r.Exit && r.ScannedAt.IsZero()
+	if !isKeyedEntry || !errors.Is(err, ErrTicketForeign) {
+		return night, err
+	}
+	if tomorrow, failure := tickets.NightAt(ctx, first, pass, r.EventID, at.Add(24*time.Hour)); failure == nil {
+		return tomorrow, nil
+	}
+	return nil, err
 }
 
 // PassError says why a season pass does not admit to one of its nights.

@@ -381,3 +381,17 @@ func TestNewPassLeavesPlayedNightsInTheArchive(t *testing.T) {
 	wantIs(t, "the lost pass", errOf(boxoffice.Of(s.Engine).PassByText(t.Context(), s.passes[0].PassID)), engine.ErrTicketEnded)
 	s.ok(s.CheckIn(t.Context(), engine.CheckinRequest{Ticket: now[0].Signed, EventID: s.nights[4]}))
 }
+
+func TestPassThatWasTooEarlyIsNotUsedUpLater(t *testing.T) {
+	t.Parallel()
+	s := newTurnstiles(t)
+	scan := engine.CheckinRequest{Ticket: s.passes[0].Signed, IdempotencyKey: "early"}
+	for _, attempt := range []string{"on the day before", "delayed until the first night"} {
+		if _, err := s.CheckIn(t.Context(), scan); !errors.Is(err, engine.ErrTicketForeign) {
+			t.Errorf("%s: %v", attempt, err)
+		}
+		s.clock.Advance(13 * time.Hour)
+	}
+	scan.IdempotencyKey = "in time"
+	s.ok(s.CheckIn(t.Context(), scan))
+}
