@@ -72,8 +72,16 @@ type ErasedCounts struct {
 //
 // Errors: *InvalidError, ErrUnknownEvent, ErrForbidden for a caller that is limited to some events, ErrIdempotencyMismatch, and
 // consensus errors.
-func (a *Admin) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
+func (a *Admin) Erase(ctx context.Context, r EraseRequest) (begun Erasure, err error) {
 	e := instanceOf(a.eng)
+	err = e.once(ctx, r.IdempotencyKey, []any{"erase", r}, func(ctx context.Context) (err error) {
+		begun, err = e.erase(ctx, r)
+		return err
+	})
+	return begun, err
+}
+
+func (e *instance) erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 	request, invalid := r.convert()
 	if err := e.checkReady(ctx, invalid, input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey), needWholeVenues(ctx, "erase")); err != nil {
 		return Erasure{}, err

@@ -143,12 +143,12 @@ func parseNetworkID(text string) (network.ID, error) {
 
 // RemoveNetwork ends what the guests of a network have of an event: their entries on its waiting list, their positions in its waiting room, which
 // the nights of a series may share, and their unpaid holds. Bookings stay, and so do holds that are being paid for. The guests can come
-// back, behind everybody who waits. It is safe to retry. Errors: *InvalidError, ErrUnknownEvent, and consensus errors.
+// back, behind everybody who waits. Errors: *InvalidError, ErrUnknownEvent, and consensus errors.
 func (a *Admin) RemoveNetwork(ctx context.Context, r guest.NetworkRemoval) (guest.RemovedNetwork, error) {
 	e := instanceOf(a.eng)
 	id, invalid := parseNetworkID(r.NetworkID)
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), invalid)
-	if err != nil {
+	if err != nil || replicas.IsRepeat(ctx) {
 		return guest.RemovedNetwork{}, err
 	}
 

@@ -35,6 +35,14 @@ func withoutPersonalData(typed error) error {
 	return typed
 }
 
+// once is txn.Once for a caller's write, whose request must say which operation it is.
+func (e *instance) once(ctx context.Context, key string, request any, write func(context.Context) error) error {
+	if err := e.check(ctx); err != nil {
+		return err
+	}
+	return txn.Once(ctx, e.replicas, idempotencyKey(ctx, "", key), request, write)
+}
+
 func (s servingNode) BeginAttempt(ctx context.Context, key string, w serving.Write) (context.Context, func(error) error, error) {
 	if err := s.e.check(ctx); err != nil {
 		return ctx, nil, err

@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/queue"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/waitroom"
@@ -61,8 +62,17 @@ type Invited struct {
 
 // Invite adds invitations to an invitation-only waiting room. Errors: *InvalidError, ErrUnknownEvent, ErrNoWaitingRoom,
 // ErrTooManyInvitations, and consensus errors.
-func (rooms *Rooms) Invite(ctx context.Context, r InviteRequest) (Invited, error) {
-	room, err := instanceOf(rooms.eng).invitedRoom(ctx, r.EventID)
+func (rooms *Rooms) Invite(ctx context.Context, r InviteRequest) (invited Invited, err error) {
+	e := instanceOf(rooms.eng)
+	err = e.once(ctx, r.IdempotencyKey, []any{"invite", r}, func(ctx context.Context) (err error) {
+		invited, err = e.invite(ctx, r)
+		return err
+	})
+	return invited, err
+}
+
+func (e *instance) invite(ctx context.Context, r InviteRequest) (Invited, error) {
+	room, err := e.invitedRoom(ctx, r.EventID)
 	if err != nil {
 		return Invited{}, err
 	}
@@ -72,6 +82,9 @@ func (rooms *Rooms) Invite(ctx context.Context, r InviteRequest) (Invited, error
 	list, made, err := newInvitations(ctx, room, &r)
 	if err != nil {
 		return Invited{}, err
+	}
+	if replicas.IsRepeat(ctx) {
+		return Invited{Changed: len(list), Made: made}, nil
 	}
 	if !r.AllowGuessable {
 		isGenerated := func(i int) bool { return r.List[i].Code == "" }
@@ -134,7 +147,7 @@ func newInvitations(ctx context.Context, room *catalog.Room, request *InviteRequ
 // admission ends. What the holder has held or booked stays. Errors: ErrUnknownInvitation, and those of Invite.
 func (rooms *Rooms) WithdrawInvitation(ctx context.Context, eventID, code string) error {
 	room, err := instanceOf(rooms.eng).invitedRoom(ctx, eventID)
-	if err != nil {
+	if err != nil || replicas.IsRepeat(ctx) {
 		return err
 	}
 	code, problem := queue.CleanCode(code)

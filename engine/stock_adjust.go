@@ -55,11 +55,32 @@ func (s *Stock) Adjust(ctx context.Context, key string, deltas Counts) (Levels, 
 // It creates the stock and the items that do not exist, unless their count would be negative. Errors: *InvalidError, ErrUnknownItem,
 // *OutOfStockError, *CountChangedError, *PromisedError, ErrEventCancelled, ErrUnknownEvent and ErrUnknownArea for an event,
 // *quota.Error, idempotency errors, and consensus errors.
-func (s *Stock) Apply(ctx context.Context, a Adjustment) (Levels, error) {
+func (s *Stock) Apply(ctx context.Context, a Adjustment) (levels Levels, err error) {
 	e := instanceOf(s.eng)
 	if err := cmp.Or(e.check(ctx), a.check(s.id)); err != nil {
 		return nil, err
 	}
+
+	// A missing stock has no log, so the directory stores the rejection. Such an attempt has announced itself there before the
+	// stock was placed, so a replica that has the stock also knows of the attempt.
+	_, _, err = e.find(ctx, catalog.EventID(s.id))
+	key := idempotencyKey(ctx, "adjust", a.IdempotencyKey)
+	request := []any{s.id, a}
+	if err == nil && !txn.IsAnnounced(e.replicas, key, request) {
+		return s.apply(ctx, a)
+	}
+	if err != nil && !errors.Is(err, ErrUnknownEvent) {
+		return nil, err
+	}
+	err = txn.Once(ctx, e.replicas, key, request, func(ctx context.Context) (err error) {
+		levels, err = s.apply(ctx, a)
+		return err
+	})
+	return levels, err
+}
+
+func (s *Stock) apply(ctx context.Context, a Adjustment) (Levels, error) {
+	e := instanceOf(s.eng)
 	request, err := json.Marshal(a)
 	if err != nil {
 		return nil, err

@@ -74,6 +74,7 @@ var retriedElsewhere = []string{
 	"refundKept", "correctTender", "resendMail", "addStaff", "setRequest", "withdrawRequest", "acceptHold", "startRenewals", "removeNetwork",
 	"reportHealth", "assign", "cancelEvent", "putPackage", "deletePackage", "closeTill", "changeVenueWebhook", "deleteVenueWebhook",
 	"setVenueOrigins", "changeStaff", "removeStaff", "setVenueProfile", "setVenueLogo", "deleteVenueLogo", "setVenueQuota",
+	"retryDeadLetters", "dropDeadLetters", "adminRetryMessages", "adminDropMessages",
 }
 
 // rename moves the event to a new version of its chart, in which seat i has another id, and the area and a category other names.

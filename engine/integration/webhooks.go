@@ -16,6 +16,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -70,15 +71,29 @@ type NewWebhook struct {
 }
 
 // CreateWebhook adds a webhook, which receives the current state of all bookings that the venue has, and then their changes.
-// Errors: ErrWebhookExists, ErrTooManyWebhooks, engine.ErrIdempotencyMismatch.
-func (svc *Service) CreateWebhook(ctx context.Context, n NewWebhook) (Webhook, error) {
+// Errors: ErrWebhookExists, ErrTooManyWebhooks, ErrUnknownWebhook for a retry after its deletion, engine.ErrIdempotencyMismatch.
+func (svc *Service) CreateWebhook(ctx context.Context, n NewWebhook) (created Webhook, err error) {
 	s := serviceOf(svc)
+	if err := s.ready(ctx); err != nil {
+		return Webhook{}, err
+	}
+	key := txn.Key{Operation: "create webhook", Value: n.IdempotencyKey}
+	err = txn.Once(ctx, s.outbox.Replicas, key, n, func(ctx context.Context) (err error) {
+		created, err = s.create(ctx, n)
+		return err
+	})
+	return created, err
+}
 
+func (s *service) create(ctx context.Context, n NewWebhook) (Webhook, error) {
 	// The id is derived from the idempotency key, so a retry finds the webhook that the first request stored.
 	request, invalid := requestID("create webhook", n.VenueID, n.IdempotencyKey)
 	id := [10]byte(request[:])
 	create := func(w *directory.Webhook) (changed bool, err error) {
 		if w.Revision == 0 {
+			if replicas.IsRepeat(ctx) {
+				return false, fmt.Errorf("%w: this request has created one that was deleted since. For another, use a new idempotency key", ErrUnknownWebhook)
+			}
 			w.Secret = newSecret()
 			w.Created = s.outbox.Wall().UnixMilli()
 			return true, s.set(w, n.Settings)

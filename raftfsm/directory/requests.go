@@ -137,6 +137,9 @@ func (t *requests) freeze() []*Request {
 	return all
 }
 
+// HasRequest reports whether an attempt with this key has begun. Read-only.
+func (d *Directory) HasRequest(key [16]byte) bool { return d.requests.get(key) != nil }
+
 // Rejection returns the reason that an EndAttempt has stored under a key, or nil. Read-only.
 func (d *Directory) Rejection(key [16]byte) []byte {
 	if r := d.requests.get(key); r != nil {

@@ -134,6 +134,7 @@ paths:
       x-right: govern
       summary: Resend dead-lettered messages
       description: 'Like [`POST /hooks/retry`](/docs/api/operations#resend-dead-lettered-messages).'
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}]
       requestBody: &choice
         required: true
         content:
@@ -155,6 +156,7 @@ paths:
       x-right: govern
       summary: Drop dead-lettered messages
       description: 'Like [`POST /hooks/drop`](/docs/api/operations#drop-dead-lettered-messages).'
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}]
       requestBody: *choice
       responses:
         '200':

@@ -230,8 +230,8 @@ paths:
         waiting room, which a series may share, and their unpaid holds. A hold with several events is released as a whole.
         Bookings stay, and so do holds that are being paid for. The call is recorded in the audit log.
 
-        The network is not banned: its guests can come back, behind everybody who waits. A retry removes, and counts, only what the
-        network has then, with or without an `Idempotency-Key`.
+        The network is not banned: its guests can come back, behind everybody who waits. A retry with the `Idempotency-Key` of a
+        completed removal removes nothing, and its counts are 0.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       - {name: network_id, in: path, required: true, description: 'From the list of networks.', schema: {type: string}, example: net_1a2b3c4d}

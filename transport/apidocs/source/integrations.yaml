@@ -64,7 +64,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/VenueWebhook'}
               example: {webhook_id: wh_3k9d, venue_id: metalist, url: 'https://shop.example/usher', news: false, imported: false, created_at: '2026-12-24T10:00:00Z', secret: whsec_q8V…}
-      x-errors: [forbidden, webhook_exists, too_many_webhooks, idempotency_mismatch]
+      x-errors: [forbidden, webhook_exists, too_many_webhooks, unknown_webhook, idempotency_mismatch]
   /v1/venues/{venue_id}/webhooks/{webhook_id}:
     get:
       operationId: venueWebhook
@@ -168,7 +168,7 @@ paths:
       x-right: make
       summary: Retry dead letters
       description: Resends messages with their original ids and the booking's current state. A message that is rejected again returns to the list.
-      parameters: [*venue, *id]
+      parameters: [*venue, *id, {$ref: '#/components/parameters/IdempotencyKey'}]
       requestBody: &choice
         required: true
         content:
@@ -190,7 +190,7 @@ paths:
       x-right: make
       summary: Drop dead letters
       description: Removes messages from the list without sending them.
-      parameters: [*venue, *id]
+      parameters: [*venue, *id, {$ref: '#/components/parameters/IdempotencyKey'}]
       requestBody: *choice
       responses:
         '200': *count

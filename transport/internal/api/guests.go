@@ -24,7 +24,7 @@ func (a *API) guestRoutes() []Route {
 		dispatch.Define("POST", "/v1/guests", access.See, scope.None, readGuest, a.guestToken, tokenIssued),
 		dispatch.Define("POST", "/v1/guests/codes", access.See, scope.None, readGuestCode, a.sendGuestCode, accepted),
 		dispatch.Define("POST", "/v1/guests/links", access.See, scope.None, readMailedLink, office.OpenLink, tokenIssued),
-		dispatch.Define("POST", GuestRotationPath, access.Govern, scope.None, readGuestRotation, office.RotateGuestSecret, dispatch.OK),
+		dispatch.Define("POST", GuestRotationPath, access.Govern, scope.None, readGuestRotation, office.RotateGuestSecret, dispatch.OK).Replaces(),
 		dispatch.Define("GET", "/v1/events/{event_id}/sale-check", access.ReadDoor, scope.Event, a.readSaleQuery, office.CheckSale, dispatch.OK),
 	}
 }

@@ -22,7 +22,7 @@ func (a *API) integrationRoutes() []Route {
 		dispatch.Define("GET", webhook, access.Make, scope.Venue, readWebhookRef, service.Webhook, dispatch.OK).Costly(),
 		dispatch.Define("PATCH", webhook, access.Make, scope.Venue, readWebhookPatch, a.changeWebhook, dispatch.OK).Replaces(),
 		dispatch.Define("DELETE", webhook, access.Make, scope.Venue, readWebhookDeletion, dispatch.WithoutResult(service.DeleteWebhook), dispatch.NoContent),
-		dispatch.Define("POST", webhook+"/rotate-secret", access.Make, scope.Venue, readRotation, service.RotateSecret, withSecret),
+		dispatch.Define("POST", webhook+"/rotate-secret", access.Make, scope.Venue, readRotation, service.RotateSecret, withSecret).Replaces(),
 		dispatch.Define("GET", webhook+"/dead-letters", access.Make, scope.Venue, readDeadLetterQuery, service.DeadLetters, dispatch.OK).Costly(),
 		dispatch.Define("POST", webhook+"/dead-letters/retry", access.Make, scope.Venue, readDeadLetterChoice, service.RetryDeadLetters, messageCount),
 		dispatch.Define("POST", webhook+"/dead-letters/drop", access.Make, scope.Venue, readDeadLetterChoice, service.DropDeadLetters, messageCount),
@@ -147,7 +147,7 @@ func readDeadLetterChoice(c *Request) integration.Choice {
 	if body.Has("message_ids") {
 		which.MessageIDs = body.Texts("message_ids")
 	}
-	c.IdempotencyKey() // checked, but not used: a retry changes nothing
+	c.IdempotencyKey() // only the request's attempt uses it
 	return which
 }
 

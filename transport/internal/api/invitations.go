@@ -25,7 +25,7 @@ func (a *API) invitationRoutes() []Route {
 type invitationOf struct{ event, code string }
 
 func readInvitation(c *Request) invitationOf {
-	c.IdempotencyKey() // checked, but not used: a code that is withdrawn is unknown
+	c.IdempotencyKey() // only the request's attempt uses it
 	return invitationOf{c.Path("event_id"), c.Path("code")}
 }
 

@@ -36,7 +36,7 @@ func readFailedMailQuery(c *Request) (q mail.FailedQuery) {
 }
 
 func readMailRetry(c *Request) struct{} {
-	c.IdempotencyKey() // checked, but not used: a retry changes nothing
+	c.IdempotencyKey() // only the request's attempt uses it
 	return struct{}{}
 }
 

@@ -17,6 +17,6 @@ func (a *API) networkRoutes() []Route {
 }
 
 func readNetworkRemoval(c *Request) guest.NetworkRemoval {
-	c.IdempotencyKey() // checked, but not used: a retry removes only what the network has taken since
+	c.IdempotencyKey() // only the request's attempt uses it
 	return guest.NetworkRemoval{EventID: c.Path("event_id"), NetworkID: c.Path("network_id")}
 }

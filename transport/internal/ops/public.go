@@ -88,6 +88,6 @@ func readEndPayment(c *dispatch.Request) engine.EndPaymentRequest {
 }
 
 func readMessageChoice(c *dispatch.Request) engine.FailedMessageChoice {
-	c.IdempotencyKey() // checked, but not used: a retry changes nothing
+	c.IdempotencyKey() // only the request's attempt uses it
 	return messageChoiceIn(c.Body())
 }

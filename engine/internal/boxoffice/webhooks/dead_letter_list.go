@@ -164,6 +164,9 @@ func (o *Outbox) Choose(messageIDs []string, all bool) (c Choice, err error) {
 // ResendOrDrop applies shard.AsideRetry or shard.AsideDrop to the selected dead letters. A halted group is an error, but only
 // after the other groups have been changed.
 func (o *Outbox) ResendOrDrop(ctx context.Context, hooks [][16]byte, which Choice, step shard.AsideStep) (changed int, err error) {
+	if replicas.IsRepeat(ctx) {
+		return 0, nil
+	}
 	var halted error
 	for group := 1; group < o.Replicas.Groups(); group++ {
 		if which != nil && !slices.ContainsFunc(which, func(id messageID) bool { return id.group() == group }) {

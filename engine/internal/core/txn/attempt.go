@@ -31,7 +31,7 @@ var ErrSuperseded = errors.New("usher: this request was applied before, and a la
 var errEventGone = fmt.Errorf("%w: this request was applied to it before. For a new event with the same id, use a new idempotency key", shard.ErrEventDeleted)
 
 // Once runs write, and makes its rejection final for all attempts with the same key, and a request with the same JSON. write must
-// itself recognize the retry of a request that has succeeded.
+// itself recognize the retry of a request that has succeeded: see replicas.IsRepeat.
 func Once(ctx context.Context, set *replicas.Set, key Key, request any, write func(context.Context) error) error {
 	if key.Value == "" || ctx.Value(resumableKey{}) != nil {
 		return write(ctx)
@@ -47,6 +47,22 @@ func Once(ctx context.Context, set *replicas.Set, key Key, request any, write fu
 	return end(write(ctx))
 }
 
+// IsAnnounced reports whether this replica knows of an attempt that has called Once with the same key and request.
+func IsAnnounced(set *replicas.Set, key Key, request any) (announced bool) {
+	encoded, _ := json.Marshal(request) // on an error, Once announces nothing either
+	hash := requestHash(key, string(encoded))
+	_ = set.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { announced = d.HasRequest(hash) }) // a stopped replica fails the next step
+	return announced
+}
+
+func requestHash(key Key, fields ...string) [16]byte {
+	caller := key.Caller
+	if key.MayRetryAnonymous { // the first attempt may have been sent without the caller's name
+		caller = ""
+	}
+	return input.HalfFingerprint(slices.Concat([]string{caller, key.Operation, key.Value}, fields)...)
+}
+
 // attemptKey marks the context of an attempt, whose steps need no attempts of their own.
 type attemptKey struct{}
 
@@ -55,6 +71,7 @@ type attempt struct {
 	set     *replicas.Set
 	subject uint64
 	keyed   bool
+	repeat  bool // an earlier attempt has taken effect
 }
 
 // BeginAttempt is Once in two steps. Unless it fails, the caller must make the write with the returned context, and pass its
@@ -78,6 +95,9 @@ func BeginAttempt(ctx context.Context, set *replicas.Set, key Key, w serving.Wri
 		if err := a.begin(ctx, key, w); err != nil {
 			return ctx, nil, err
 		}
+	}
+	if a.repeat {
+		ctx = replicas.WithRepeat(ctx)
 	}
 	return context.WithValue(ctx, attemptKey{}, a), func(err error) error { return a.end(ctx, err) }, nil
 }
@@ -103,11 +123,7 @@ func (a *attempt) begin(ctx context.Context, key Key, w serving.Write) error {
 	if err := input.CheckOptionalText("Idempotency-Key", key.Value); err != nil {
 		return err
 	}
-	caller := key.Caller
-	if key.MayRetryAnonymous { // the first attempt may have been sent without the caller's name
-		caller = ""
-	}
-	a.Key = input.HalfFingerprint(slices.Concat([]string{caller, key.Operation, key.Value}, w.Fields)...)
+	a.Key = requestHash(key, w.Fields...)
 	a.Nonce = shortHash(rand.Text())
 	if input.CheckOptionalText("event_id", w.EventID) == nil { // no event has another id
 		a.EventID = w.EventID
@@ -128,6 +144,8 @@ func (a *attempt) begin(ctx context.Context, key Key, w serving.Write) error {
 		return replicas.Applied(ErrSuperseded)
 	case directory.EventDeleted:
 		return replicas.Applied(errEventGone)
+	case directory.Applied:
+		a.repeat = true
 	}
 	return nil
 }
