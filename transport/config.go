@@ -34,6 +34,9 @@ type Config struct {
 	// such as an *engine.Hold, or nil if the result has no public type. Return that, another pointer of the same type, or an error,
 	// which the client gets as it would the engine's. Any other result is an internal error, and so is a panic.
 	//
+	// To refuse an operation, return an error that wraps [engine.ErrForbidden]. Another rejection of a write with an idempotency key
+	// must hold for all its attempts. So its outcome is unknown where only next could tell, as for a booking.
+	//
 	// With Intercept, the claims of a batch, a websocket or a gateway reach the engine one by one, which is slower.
 	Intercept func(ctx context.Context, c Call, next func(context.Context) (any, error)) (any, error)
 	// Page is served at /. Without it, there is only the documentation, at /docs. A custom page takes over that path too, and can

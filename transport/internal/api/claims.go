@@ -19,7 +19,7 @@ import (
 // apply the same checks and limits.
 
 func (a *API) claimRoutes() []Route {
-	return []Route{dispatch.Define("POST", ClaimPath, ClaimPermission, claimInScope, readClaim, a.hold, HoldCreated).CarriesAudit()}
+	return []Route{dispatch.Define("POST", ClaimPath, ClaimPermission, claimInScope, readClaim, a.hold, HoldCreated).CarriesAudit().Expires()}
 }
 
 const ClaimPath = "/v1/reservations"

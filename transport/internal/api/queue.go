@@ -24,7 +24,7 @@ const QueuePermission = access.Buy
 
 func (a *API) queueRoutes() []Route {
 	return []Route{
-		dispatch.Define("POST", JoinPath, QueuePermission, joinInScope, readJoin, a.join, joinReply),
+		dispatch.Define("POST", JoinPath, QueuePermission, joinInScope, readJoin, a.join, joinReply).Expires(),
 		dispatch.Define("POST", JoinPath+"/takeover", access.Buy, takeoverInScope, readTakeover, a.takeOver, dispatch.Items),
 		dispatch.Define("GET", PositionPath, QueuePermission, scope.None, readTicket, a.position, positionReply), // shownPosition checks the scope
 		dispatch.Define("DELETE", PositionPath, access.Buy, scope.QueueTicket, readLeave, dispatch.WithoutResult(a.Engine.LeaveQueue), dispatch.NoContent),

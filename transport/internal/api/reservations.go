@@ -19,7 +19,7 @@ func (a *API) reservationRoutes() []Route {
 	const path = "/v1/reservations/{hold_id}"
 	return []Route{
 		dispatch.Define("POST", "/v1/quotes", access.Buy, quoteInScope, readQuote, a.quote, dispatch.OK).ForRenewalLinks(),
-		dispatch.Define("POST", "/v1/counter/reservations", access.Run, claimInScope, readCounterClaim, a.hold, HoldCreated).CarriesAudit(),
+		dispatch.Define("POST", "/v1/counter/reservations", access.Run, claimInScope, readCounterClaim, a.hold, HoldCreated).CarriesAudit().Expires(),
 		dispatch.Define("PATCH", "/v1/counter/reservations/{hold_id}", access.Run, scope.Hold, readCounterChange, a.changeHold, counterChangeReply),
 		dispatch.Define("POST", "/v1/counter/quotes", access.Run, quoteInScope, readCounterQuote, a.quote, dispatch.OK).Unaudited(),
 		dispatch.Define("GET", "/v1/reservations", access.ReadOwn, holdsInScope, readHoldQuery, a.listHolds, dispatch.OK).Costly().ForRenewalLinks(),

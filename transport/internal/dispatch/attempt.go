@@ -3,8 +3,10 @@ package dispatch
 import (
 	"crypto/sha256"
 	"net/http"
+	"slices"
 	"strings"
 
+	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -30,6 +32,33 @@ func (t Route) Replaces() Route {
 func (t Route) Remembered() Route {
 	t.remembered = true
 	return t
+}
+
+// Expires marks a write whose stray effect, such as a hold, ends by itself. Its rejections need not be final.
+func (t Route) Expires() Route {
+	t.expires = true
+	return t
+}
+
+// rejectUncalled gives an interceptor's rejection the outcome of the whole request, since another attempt may have passed the
+// interceptor, or may still do so. Only the engine's method could ask an event's log about that.
+func (r *Request) rejectUncalled(rejection error) error {
+	route := r.attempt.route
+	if route == nil || route.expires || r.validKey() == "" || !looksFinal(rejection) {
+		return rejection
+	}
+	if !r.runsAsAttempt() {
+		return &lateError{rejection, engine.OutcomeUnknown}
+	}
+	r.attempt.rejection = rejection
+	return r.beginAttempt()
+}
+
+// looksFinal is false for the errors that are documented to say nothing about other attempts.
+func looksFinal(err error) bool {
+	doc, _ := problemOf(err)
+	isAboutCaller := slices.Contains([]int{http.StatusUnauthorized, http.StatusForbidden, http.StatusTooManyRequests}, doc.Status)
+	return doc.Status/100 == 4 && !doc.Retryable && !isAboutCaller
 }
 
 // runsAsAttempt is false once a route has called SkipAudit, as for a dry run.

@@ -85,7 +85,9 @@ func (r *Request) intercept(in, out any, do func() error) error {
 	if !mayStream {
 		defer func() { r.ctx = outer }()
 	}
-	return r.pipeline.Intercept.run(outer, r.call(), in, out, func(ctx context.Context) error {
+	called := false
+	err := r.pipeline.Intercept.run(outer, r.call(), in, out, func(ctx context.Context) error {
+		called = true
 		r.ctx = ctx
 		if mayStream {
 			r.ctx = streamContext{outer, context.WithoutCancel(ctx)}
@@ -103,6 +105,10 @@ func (r *Request) intercept(in, out any, do func() error) error {
 		}
 		return r.endAttempt(do())
 	})
+	if err != nil && !called {
+		return r.rejectUncalled(err)
+	}
+	return err
 }
 
 // streamContext has the values of an interceptor's context, but ends with the request. A stream is written after the interceptor

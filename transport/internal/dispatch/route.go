@@ -124,6 +124,7 @@ type Route struct {
 	carriesAudit bool
 	remembered   bool
 	replaces     bool
+	expires      bool
 	exemptions   exemptions
 	etag         func(*Request) (string, error) // returns the current ETag of a GET route; may be nil
 	handle       func(*Request) (Response, error)
