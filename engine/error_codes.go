@@ -199,6 +199,7 @@ var errorKinds = []errcode.Entry{
 	permanent(access.ErrStaffExists, 409, "staff_exists", "The address is already on the staff list"),
 	permanent(access.ErrTooManyStaff, 409, "too_many_staff", "The staff list is full"),
 	permanent(access.ErrTooManySessions, 409, "too_many_sessions", "There are too many sessions"),
+	permanent(access.ErrAlreadyCreated, 409, "already_created", "An earlier attempt has created it"),
 	permanent(access.ErrHasDependents, 409, "has_dependents", "It has created access that would outlast it"),
 	permanent(access.ErrTooManyKeys, 409, "too_many_keys", "There are too many keys"),
 	permanent(integration.ErrUnknownWebhook, 404, "unknown_webhook", "No such webhook"),

@@ -116,7 +116,7 @@ func (e *instance) createServices(alarms prometheus.Counter) {
 	cfg := e.cfg
 
 	e.filer = auditlog.NewFiler(e.ctx, e.replicas)
-	e.access = access.New(e.ctx, e.replicas, e.filer, e.check, cfg.Clock.Wall)
+	e.access = access.New(e.ctx, e.replicas, e.filer, e.check, e.once, cfg.Clock.Wall)
 	e.access.RequireAudience(cfg.TokenAudience)
 	e.bundles = claims.NewCoordinator(e.ctx, e.replicas, cfg.Logger)
 	e.erasures = &erasures.Service{Replicas: e.replicas, Filer: e.filer, Within: cmp.Or(cfg.EraseWithin, raftfsm.EraseWithin), Logger: cfg.Logger}

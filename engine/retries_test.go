@@ -11,8 +11,10 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/integration"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/payment"
@@ -84,6 +86,51 @@ func TestRejectedCreationAndDeletionStayRejected(t *testing.T) {
 	spec.IdempotencyKey = "second"
 	must(e.CreateEvent(ctx, spec))(t)
 	wantRefusal(t, "the late deletion", e.DeleteEvent(ctx, deletion), engine.ErrUnknownEvent)
+}
+
+func TestRejectionOutlastsItsCauseInGo(t *testing.T) {
+	t.Parallel()
+	e, _ := open(t, engine.Config{Groups: 1})
+	ctx := t.Context()
+	const annex = "annex:2099-03-01"
+	hooks := boxoffice.Of(e).Integrations()
+	addStaff := func(key string) (access.Staff, error) {
+		return e.Access().AddStaff(ctx, access.NewStaff{Email: "bo@example.org", Name: "Bo", Role: access.Viewer, IdempotencyKey: key})
+	}
+	addHook := func(key string) (integration.Webhook, error) {
+		return hooks.CreateWebhook(ctx, integration.NewWebhook{VenueID: "hall", URL: "https://shop.example/", IdempotencyKey: key})
+	}
+	writes := map[string]func(key string) error{
+		"staff":   func(key string) error { return errOf(addStaff(key)) },
+		"webhook": func(key string) error { return errOf(addHook(key)) },
+		"invitation": func(key string) error {
+			return errOf(e.Rooms().Invite(ctx, engine.InviteRequest{EventID: annex, List: []engine.Invitation{{}}, IdempotencyKey: key}))
+		},
+		"erasure": func(key string) error {
+			return errOf(e.Admin().Erase(ctx, engine.EraseRequest{EventID: annex, IdempotencyKey: key}))
+		},
+		"write-off": func(key string) error { return errOf(e.Stock("shop").Adjust(ctx, key, engine.Counts{"mug": -1})) },
+	}
+	person := must(addStaff(""))(t)
+	hook := must(addHook(""))(t)
+	for name, write := range writes {
+		if write("late") == nil {
+			t.Fatalf("%s: the first attempt has succeeded", name)
+		}
+	}
+
+	noError(t, e.Access().RemoveStaff(ctx, person.StaffID))
+	noError(t, hooks.DeleteWebhook(ctx, integration.Ref{VenueID: "hall", WebhookID: hook.WebhookID}))
+	putChart(t, e, "annex", smallChart(4))
+	room := &engine.WaitingRoom{MaxActive: 10, NewPerMinute: 60, InvitedOnly: true}
+	must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "annex", EventDate: "2099-03-01", ChartID: "annex", WaitingRoom: room}))(t)
+	must(e.Stock("shop").Adjust(ctx, "delivery", engine.Counts{"mug": 5}))(t)
+	for name, write := range writes {
+		t.Run(name, func(t *testing.T) {
+			wantRefusal(t, "the late attempt", write("late"), engine.ErrRemembered)
+			noError(t, write("new"))
+		})
+	}
 }
 
 // TestRejectionAndDelayedAttempt: whichever of the two the log has first decides about the other.

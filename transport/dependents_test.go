@@ -133,3 +133,23 @@ func TestRevokedSessionTakesItsDependents(t *testing.T) {
 	h.get("/v1/keys", key).fails(401, "unauthenticated")
 	h.signInWith("link", unused).fails(401, "unauthenticated")
 }
+
+func TestDemotionAsksAboutDependents(t *testing.T) {
+	h := newStaffServer(t)
+	person := h.post("/v1/staff", `{"email":"ada@example.org","name":"Ada","role":"shop","venues":["hall"]}`, h.admin).is(201).location()
+	hook := h.webhook("ada", h.openLink().headers()...).location()
+	for _, loss := range []string{`{"role":"viewer"}`, `{"venues":["arena"]}`, `{"email":"eve@example.org"}`} {
+		h.patch(person, loss, h.admin).fails(409, "has_dependents").count("dependents", 1)
+	}
+	for _, gain := range []string{`{"name":"Ada King"}`, `{"venues":["arena","hall"]}`, `{"role":"admin","venues":[]}`} {
+		h.patch(person, gain, h.admin).is(200)
+	}
+	h.patch(person+"?dependents=some", `{"name":"Ada"}`, h.admin).invalid("dependents")
+
+	h.patch(person+"?dependents=keep", `{"role":"viewer"}`, h.admin).is(200).field("role", "viewer")
+	h.get(hook, h.admin).is(200)
+	h.patch(person+"?dependents=revoke", `{"role":"viewer"}`, h.admin).is(200)
+	h.get(hook, h.admin).fails(404, "unknown_webhook")
+	h.patch(person, `{"role":"door"}`, h.admin).is(200)
+	h.get("/v1/staff", h.admin).field("items.0.role", "door")
+}

@@ -1,13 +1,21 @@
 package transport
 
 import (
+	"context"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/payment/signed"
 	"github.com/usherhq/usher/internal/errcode"
+	"github.com/usherhq/usher/transport/internal/api"
 )
 
 const (
@@ -192,4 +200,118 @@ func TestOldRetryIsNotRejectedByItsOwnEffect(t *testing.T) {
 	move().is(200)
 	h.clock.Advance(25 * time.Hour)
 	move().is(200).field("seat_ids.0", "s2")
+}
+
+func TestRetryCreatesNoSecondCredential(t *testing.T) {
+	t.Parallel()
+	h := newServer(t, onlyNode)
+	admin := h.keyOf(access.Admin)
+	for path, idField := range map[string]string{"/v1/keys": "key_id", "/v1/sessions": "session_id"} {
+		const body = `{"name":"North gate","role":"door"}`
+		id := h.post(path, body, admin, lateKey).is(201).str(idField)
+		existing := len(h.get(path, admin).list("items"))
+		h.post(path, body, admin, lateKey).fails(409, "already_created").field("outcome", "applied").has(id)
+		h.get(path, admin).count("items", existing)
+
+		h.post(path, body, admin, newKey).is(201)
+		h.post(path, `{"name":"South gate","role":"door"}`, admin, lateKey).is(201)
+	}
+}
+
+func TestLateRemovalSparesTheNetworksNewHolds(t *testing.T) {
+	h := newGuestServer(t, seats(100))
+	claim := func() {
+		got, _ := h.byNewGuest("/v1/reservations", seatClaim("s0"), atCampus)
+		got.is(201)
+	}
+	claim()
+	removal := testEvent + "/networks/" + h.get(testEvent+"/networks", h.admin).str("items.0.network_id")
+	h.delete(removal, h.admin, lateKey).is(200).field("holds", 1)
+	claim()
+	h.delete(removal, h.admin, lateKey).is(200).field("holds", 0)
+	h.delete(removal, h.admin, newKey).is(200).field("holds", 1)
+}
+
+func TestLateDropSparesNewDeadLetters(t *testing.T) {
+	t.Parallel()
+	shop := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnprocessableEntity) }))
+	t.Cleanup(shop.Close)
+	secrets := []signed.Secret{must(signed.ParseSecret("whsec_" + strings.Repeat("a", 32)))}
+	h := newServer(t, engineConfig(func(c *engine.Config) {
+		c.Hooks = []engine.Hook{{URL: shop.URL, Secrets: secrets, SetAsideAfter: time.Millisecond}}
+	}))
+	failToReport := func(seat string) {
+		h.book(seat)
+		h.eventually("a dead letter", func() bool {
+			return strings.Contains(string(h.get("/v1/admin/hooks/failed").body), `"type":"booking.captured"`)
+		})
+	}
+	drop := func(key string) reply { return h.post("/v1/admin/hooks/drop", `{"all":true}`, key).is(200) }
+	failToReport("s0")
+	drop(lateKey).field("messages", 1)
+	failToReport("s2")
+	drop(lateKey).field("messages", 0)
+	drop(newKey).field("messages", 1)
+}
+
+func TestLateAttemptUndoesNoChangeOfAnInvitation(t *testing.T) {
+	t.Parallel()
+	h := newServer(t, invitedOnly)
+	const list, one = `[{"code":"k7qw93xm2p"}]`, testInvitations + "/k7qw93xm2p"
+	h.post(testInvitations, list, lateKey).is(200)
+	h.delete(one, lateKey).is(204)
+	h.post(testInvitations, list, lateKey).is(200)
+	h.get(testInvitations).count("items", 0)
+
+	h.post(testInvitations, list, newKey).is(200)
+	h.delete(one, lateKey).is(204)
+	h.get(testInvitations).count("items", 1)
+}
+
+func TestLateAttemptRestoresNoWebhook(t *testing.T) {
+	t.Parallel()
+	h := newServer(t)
+	h.delete(h.webhook("shop", lateKey).location()).is(204)
+	h.post(hallWebhooks, `{"url":"https://shop.example/"}`, lateKey).fails(404, "unknown_webhook").field("outcome", "applied")
+	h.get(hallWebhooks).count("items", 0)
+}
+
+func TestLateAttemptRotatesNoNewerSecret(t *testing.T) {
+	t.Parallel()
+	h := newServer(t)
+	for _, path := range []string{h.webhook("shop").location() + "/rotate-secret", api.GuestRotationPath} {
+		const body = `{"overlap_seconds":60}`
+		h.post(path, body, lateKey).is(200)
+		h.post(path, body, newKey).is(200)
+		h.post(path, body, lateKey).fails(409, "superseded")
+	}
+}
+
+func TestInterceptorsRejectionCoversEveryAttempt(t *testing.T) {
+	t.Parallel()
+	var closed atomic.Bool
+	h := newServer(t, config(func(c *Config) {
+		c.Intercept = func(ctx context.Context, call Call, next nextStep) (any, error) {
+			if closed.Load() && strings.HasPrefix(call.Name, "POST") {
+				return nil, &engine.InvalidError{Field: "event_id", Problem: "is closed today"}
+			}
+			return next(ctx)
+		}
+	}))
+	block := func(seat string) reply {
+		return h.post(hallPath+"/seats", `{"seat_ids":["`+seat+`"],"action":"block"}`, "Idempotency-Key: "+seat)
+	}
+	hold := h.hold("s0")
+	pay := func() reply { return h.payWith(hold, `{"method":"sandbox"}`, lateKey) }
+	pay().is(201)
+	block("s2").is(200)
+
+	closed.Store(true)
+	pay().field("outcome", "unknown")
+	block("s2").field("outcome", "applied")
+	block("s4").field("outcome", "not_applied").field("remembered", true)
+	h.post("/v1/reservations", reservation("s6"), lateKey).field("outcome", "not_applied")
+
+	closed.Store(false)
+	block("s4").invalid("event_id")
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/shard/apikey"
 )
 
-// Dependents says what a revocation does with the keys, staff, sign-in links and webhooks that its subject has created, and with
+// Dependents says what a revocation or a demotion does with the keys, staff, sign-in links and webhooks that its subject has created, and with
 // what those have created in turn. Changing a webhook's URL, venues or secret, or a person's address, role or venues, counts as
 // creating. The creator is the key or session of the engine.Caller in the context. The caller of the revocation is no dependent.
 //
@@ -53,13 +53,22 @@ type Dependent struct {
 	CreatedAt time.Time `json:"created_at"`
 }
 
-// endAccess revokes a key, a session or a member of staff in the directory, with their dependents if that is the choice.
-func (a *service) endAccess(ctx context.Context, kind directory.CredentialKind, id string, choices []Dependents) error {
-	choice := cmp.Or(choices...)
-	if len(choices) > 1 || !slices.Contains([]Dependents{"", KeepDependents, RevokeDependents}, choice) {
+func checkChoice(choices ...Dependents) error {
+	if len(choices) > 1 || !slices.Contains([]Dependents{"", KeepDependents, RevokeDependents}, cmp.Or(choices...)) {
 		return &FieldError{"dependents", "must be keep or revoke"}
 	}
-	c := &directory.EndAccess{Kind: kind, ID: id, Cascade: choice == RevokeDependents, Caller: a.replicas.APIKey(ctx)}
+	return nil
+}
+
+// endAccess ends the access of a key, a session or a member of staff in the directory, and that of their dependents if that is the
+// choice. It completes c.
+func (a *service) endAccess(ctx context.Context, c *directory.EndAccess, choices ...Dependents) error {
+	if err := checkChoice(choices...); err != nil {
+		return err
+	}
+	choice := cmp.Or(choices...)
+	c.Cascade = choice == RevokeDependents
+	c.Caller = a.replicas.APIKey(ctx)
 
 	// A cluster with nodes of the previous release records no creators, and must still be able to revoke.
 	recordsCreators, err := a.recordsCreators(ctx)

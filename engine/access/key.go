@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"crypto/subtle"
+	"encoding/base32"
 	"errors"
 	"fmt"
 	"slices"
@@ -15,6 +16,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
@@ -49,6 +51,9 @@ type NewKey struct {
 	Venues []string
 	// Expires is zero for never.
 	Expires time.Time
+	// By is the caller, whose namespace has IdempotencyKey. With that key, a retry gets [ErrAlreadyCreated] in place of a second key.
+	By             *Identity
+	IdempotencyKey string
 }
 
 // Created is a new key with its secrets, which cannot be retrieved again.
@@ -117,13 +122,22 @@ func isValidKeyName(name string) bool {
 
 func newID() string { return strings.ToLower(rand.Text()[:idLength]) }
 
+// idOfRequest gives all attempts of a request the same id, so that the log accepts only one of them.
+func idOfRequest(by *Identity, idempotencyKey string, fields ...string) string {
+	if idempotencyKey == "" {
+		return newID()
+	}
+	hash := input.Fingerprint(append([]string{by.Scope(), idempotencyKey}, fields...)...)
+	return strings.ToLower(base32.StdEncoding.EncodeToString(hash[:])[:idLength])
+}
+
 // make returns the key to store, and the secrets to show once.
 func (n NewKey) make(now time.Time) (*directory.Key, Created, error) {
 	key, err := n.checked(now)
 	if err != nil {
 		return nil, Created{}, err
 	}
-	id := newID()
+	id := idOfRequest(n.By, n.IdempotencyKey, append([]string{"key", key.Name, key.Role, fmt.Sprint(n.Expires.Unix())}, key.Venues...)...)
 	created := Created{Secret: secretPrefix + id + "_" + rand.Text()}
 	key.ID = idPrefix + id
 	key.Secret = sha256.Sum256([]byte(created.Secret))

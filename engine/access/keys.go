@@ -3,6 +3,7 @@ package access
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -26,7 +27,17 @@ var (
 	ErrUnknownKey = directory.ErrUnknownKey
 	// ErrTooManyKeys means that there are 10,000 keys, and that none of them is revoked.
 	ErrTooManyKeys = directory.ErrTooManyKeys
+	// ErrAlreadyCreated is the result of a retry whose earlier attempt has created the key or the link. Only a hash of its secret is
+	// stored, so the first response cannot be repeated. The error's text has the id.
+	ErrAlreadyCreated = errors.New("usher: this request has already been applied, and its secret cannot be shown again")
 )
+
+func alreadyCreated(id string) error {
+	return replicas.Applied(fmt.Errorf("%w. If you lack the secret, revoke %s, and use a new idempotency key", ErrAlreadyCreated, id))
+}
+
+// onceFunc makes the rejection of write final for all attempts of a request.
+type onceFunc = func(ctx context.Context, idempotencyKey string, request any, write func(context.Context) error) error
 
 // Access holds an engine's keys and its audit log. Its methods are safe for concurrent use.
 type Access struct {
@@ -40,6 +51,7 @@ type service struct {
 	replicas  cluster
 	filer     filer
 	ready     func(context.Context) error
+	once      onceFunc
 	now       func() time.Time
 	post      postFunc                                   // nil: the engine sends no mail
 	countMail func(ctx context.Context, to string) error // may be nil
@@ -87,13 +99,13 @@ type filer interface {
 }
 
 // New returns the Access of an engine. Only package engine calls it.
-func New(life context.Context, set cluster, filer filer, ready func(context.Context) error, now func() time.Time) *Access {
-	a := &service{life: life, replicas: set, filer: filer, ready: ready, now: now}
+func New(life context.Context, set cluster, filer filer, ready func(context.Context) error, once onceFunc, now func() time.Time) *Access {
+	a := &service{life: life, replicas: set, filer: filer, ready: ready, once: once, now: now}
 	a.impl = a
 	return &a.Access
 }
 
-// Create creates a key. Errors: *[FieldError], [ErrTooManyKeys], consensus errors.
+// Create creates a key. Errors: *[FieldError], [ErrTooManyKeys], [ErrAlreadyCreated], consensus errors.
 func (acc *Access) Create(ctx context.Context, request NewKey) (Created, error) {
 	a := serviceOf(acc)
 	if err := a.ready(ctx); err != nil {
@@ -103,7 +115,11 @@ func (acc *Access) Create(ctx context.Context, request NewKey) (Created, error) 
 	if err != nil {
 		return Created{}, err
 	}
-	if _, err := a.propose(ctx, (*directory.PutKey)(key)); err != nil {
+	_, err = a.propose(ctx, (*directory.PutKey)(key))
+	if errors.Is(err, directory.ErrConflict) { // a key has the same id, and another secret
+		return Created{}, alreadyCreated(key.ID)
+	}
+	if err != nil {
 		return Created{}, err
 	}
 	err = a.view(func(d *directory.Directory) {
@@ -127,7 +143,7 @@ func (acc *Access) Revoke(ctx context.Context, keyID string, dependents ...Depen
 		return Key{}, ErrUnknownKey
 	}
 
-	if err := a.endAccess(ctx, directory.OfKey, keyID, dependents); err != nil {
+	if err := a.endAccess(ctx, &directory.EndAccess{Kind: directory.OfKey, ID: keyID}, dependents...); err != nil {
 		return Key{}, err
 	}
 	err := a.replicas.RevokeInGroups(ctx, apikey.Of(keyID))

@@ -39,6 +39,8 @@ type NewLink struct {
 	By *Identity
 	// Validity is how long the link can be used, and Length how long its session lasts from then on. 0 means the default.
 	Validity, Length time.Duration
+	// With IdempotencyKey, a retry gets [ErrAlreadyCreated] in place of a second link.
+	IdempotencyKey string
 }
 
 // Link is a session that starts when [Access.SignInWithLink] gets its token.
@@ -47,7 +49,7 @@ type Link struct {
 	Token string `json:"token"`
 }
 
-// CreateLink creates a one-time link. Errors: *[FieldError], [ErrTooManySessions], consensus errors.
+// CreateLink creates a one-time link. Errors: *[FieldError], [ErrTooManySessions], [ErrAlreadyCreated], consensus errors.
 func (acc *Access) CreateLink(ctx context.Context, request NewLink) (Link, error) {
 	a := serviceOf(acc)
 	session, err := request.session(a.now())
@@ -66,11 +68,34 @@ func (acc *Access) CreateLink(ctx context.Context, request NewLink) (Link, error
 	if maker != nil && maker.Link {
 		session.Subject = cmp.Or(maker.Subject, session.Subject)
 	}
+	fields := append([]string{"link", session.Name, session.Role, request.Validity.String(), request.Length.String()}, session.Venues...)
+	session.ID = sessionPrefix + idOfRequest(request.By, request.IdempotencyKey, fields...)
 	token := makeLink(session, request.Length)
-	if err := a.putSession(ctx, session, cmp.Or(request.Validity, DefaultLinkValidity)); err != nil {
+	if err := a.putLink(ctx, session, cmp.Or(request.Validity, DefaultLinkValidity)); err != nil {
 		return Link{}, err
 	}
 	return Link{describeSession(session), token}, nil
+}
+
+// putLink reads the link back, because the log silently keeps one that an earlier attempt has stored under the same id.
+func (a *service) putLink(ctx context.Context, link *directory.Session, validity time.Duration) error {
+	if err := a.ready(ctx); err != nil {
+		return err
+	}
+	if replicas.IsRepeat(ctx) { // the link may have expired and been forgotten
+		return alreadyCreated(link.ID)
+	}
+	if err := a.putSession(ctx, link, validity); err != nil {
+		return err
+	}
+	if err := a.catchUp(ctx); err != nil {
+		return replicas.Applied(err)
+	}
+	stored, err := a.session(link.ID)
+	if stored != nil && stored.Secret != link.Secret {
+		return alreadyCreated(link.ID)
+	}
+	return replicas.Applied(err)
 }
 
 // makeLink turns a new session into an unused link, whose length counts from when it is opened.
@@ -202,7 +227,7 @@ func (acc *Access) RevokeSession(ctx context.Context, sessionID string, dependen
 	// Anyone with an ended session's cookie can repeat a sign-out forever, so do not write that twice.
 	s, _ := a.session(sessionID) // on an error, the write below fails too
 	if isRepeated := s != nil && s.Revoked != 0 && slices.Contains(dependents, KeepDependents); !isRepeated {
-		if err := a.endAccess(ctx, directory.OfSession, sessionID, dependents); err != nil {
+		if err := a.endAccess(ctx, &directory.EndAccess{Kind: directory.OfSession, ID: sessionID}, dependents...); err != nil {
 			return err
 		}
 	}

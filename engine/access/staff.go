@@ -55,6 +55,8 @@ type StaffChange struct {
 	Name    *string   // for the audit log
 	Role    *Role     // any of [Roles] but Gateway
 	Venues  *[]string // empty: all venues
+	// Dependents is required if the person has any, and loses a permission, a venue or their address.
+	Dependents Dependents
 }
 
 func describeStaff(p *directory.Staff) Staff {
@@ -135,8 +137,17 @@ func (acc *Access) Staff(ctx context.Context) ([]Staff, error) {
 // AddStaff adds a person and, if the engine sends mail, sends them a link that is valid for [MaxLinkValidity]. A retry returns the
 // person as they are now. If they were removed, it returns [ErrUnknownStaff]. Other errors:
 // *[FieldError], *engine.InvalidError, [ErrStaffExists], [ErrTooManyStaff], engine.ErrIdempotencyMismatch, consensus errors.
-func (acc *Access) AddStaff(ctx context.Context, request NewStaff) (Staff, error) {
+func (acc *Access) AddStaff(ctx context.Context, request NewStaff) (added Staff, err error) {
 	a := serviceOf(acc)
+	fields := []any{"add staff", request.By.Scope(), request.Email, request.Name, request.Role, request.Venues}
+	err = a.once(ctx, request.IdempotencyKey, fields, func(ctx context.Context) (err error) {
+		added, err = a.addStaff(ctx, request)
+		return err
+	})
+	return added, err
+}
+
+func (a *service) addStaff(ctx context.Context, request NewStaff) (Staff, error) {
 	person := &directory.Staff{Email: request.Email, Name: request.Name, Role: string(request.Role), Venues: request.Venues, Created: a.now().UnixMilli(), Revision: 1}
 	invalid := normalizeStaff(person)
 	err := cmp.Or(invalid, input.CheckRecipient("email", person.Email), input.CheckOptionalText("Idempotency-Key", request.IdempotencyKey), checkLength("session_seconds", request.SessionLength, MaxSessionLength))
@@ -172,16 +183,19 @@ func (acc *Access) AddStaff(ctx context.Context, request NewStaff) (Staff, error
 }
 
 // ChangeStaff changes a person. A new address, role or list of venues ends their sessions as [Access.RemoveStaff] does. It is
-// idempotent, so retry it after an error. Errors: *[FieldError], *engine.InvalidError, [ErrUnknownStaff], [ErrStaffExists], consensus
-// errors.
+// idempotent, so retry it after an error. Errors: *[FieldError], *engine.InvalidError, *[DependentsError], [ErrUnknownStaff],
+// [ErrStaffExists], consensus errors.
 func (acc *Access) ChangeStaff(ctx context.Context, c StaffChange) (Staff, error) {
 	a := serviceOf(acc)
+	if err := checkChoice(c.Dependents); err != nil {
+		return Staff{}, err
+	}
 
 	// A write whose result was lost can conflict with itself, so after a conflict the change may already have taken effect.
 	for conflicts := 0; ; conflicts++ {
 		switch p, err := a.tryStaffChange(ctx, c); {
 		case err == nil:
-			return describeStaff(p), a.revokeStaffInGroups(ctx, p)
+			return describeStaff(p), a.revokeStaffInGroups(ctx, p, c.Dependents)
 		case !errors.Is(err, directory.ErrConflict):
 			return Staff{}, replicas.AfterSteps(conflicts, err)
 		}
@@ -203,7 +217,10 @@ func (a *service) tryStaffChange(ctx context.Context, change StaffChange) (*dire
 	if err := normalizeStaff(changed); err != nil {
 		return old, err
 	}
-	if slices.Equal(staffFields(changed), staffFields(old)) {
+
+	// Dependents that were kept can be revoked without a further change. A late attempt must spare those created since.
+	cascades := change.Dependents == RevokeDependents && !replicas.IsRepeat(ctx)
+	if !cascades && slices.Equal(staffFields(changed), staffFields(old)) {
 		return old, nil
 	}
 
@@ -211,8 +228,20 @@ func (a *service) tryStaffChange(ctx context.Context, change StaffChange) (*dire
 	if err := input.CheckRecipient("email", changed.Email); err != nil && changed.Email != old.Email {
 		return old, err
 	}
-	_, err = a.propose(ctx, &directory.PutStaff{Staff: *changed, Replaces: old.Revision})
+	put := directory.PutStaff{Staff: *changed, Replaces: old.Revision}
+	if cascades || losesAccess(old, changed) {
+		return changed, a.endAccess(ctx, &directory.EndAccess{Kind: directory.OfChangedStaff, ID: old.ID, Change: put}, change.Dependents)
+	}
+	_, err = a.propose(ctx, &put)
 	return changed, err
+}
+
+// losesAccess reports whether the reader of the old mailbox can no longer do something.
+func losesAccess(old, changed *directory.Staff) bool {
+	losesPermission := slices.ContainsFunc(allPermissions, func(p Right) bool { return Role(old.Role).May(p) && !Role(changed.Role).May(p) })
+	isLost := func(venue string) bool { return !slices.Contains(changed.Venues, venue) }
+	losesVenue := len(changed.Venues) > 0 && (len(old.Venues) == 0 || slices.ContainsFunc(old.Venues, isLost))
+	return losesPermission || losesVenue || changed.Email != old.Email
 }
 
 // RemoveStaff removes a person. It ends their sessions and unused links, and those that they have made as an admin, with the
@@ -234,16 +263,17 @@ func (acc *Access) RemoveStaff(ctx context.Context, staffID string, dependents .
 		return ErrUnknownStaff
 	}
 
-	if err := a.endAccess(ctx, directory.OfStaff, staffID, dependents); err != nil {
+	if err := a.endAccess(ctx, &directory.EndAccess{Kind: directory.OfStaff, ID: staffID}, dependents...); err != nil {
 		return err
 	}
-	if err := a.revokeStaffInGroups(ctx, &directory.Staff{ID: staffID}); err != nil {
-		return err
-	}
-	return replicas.AfterSteps(1, a.revokeDependentsInGroups(ctx, dependents))
+	return a.revokeStaffInGroups(ctx, &directory.Staff{ID: staffID}, dependents...)
 }
 
-// revokeStaffInGroups tells the groups about a person's revoked sessions, and spares those started since.
-func (a *service) revokeStaffInGroups(ctx context.Context, p *directory.Staff) error {
-	return replicas.AfterSteps(1, a.revokeSessionsInGroups(ctx, func(s *directory.Session) bool { return p.Owns(s) && s.Revoked != 0 }))
+// revokeStaffInGroups tells the groups about a person's revoked sessions and dependents. It spares sessions started since.
+func (a *service) revokeStaffInGroups(ctx context.Context, p *directory.Staff, dependents ...Dependents) error {
+	err := a.revokeSessionsInGroups(ctx, func(s *directory.Session) bool { return p.Owns(s) && s.Revoked != 0 })
+	if err == nil {
+		err = a.revokeDependentsInGroups(ctx, dependents)
+	}
+	return replicas.AfterSteps(1, err)
 }

@@ -51,6 +51,8 @@ func (d *Directory) accessGivenBy(c opcode.Command) apikey.ID {
 		if at := d.findStaff(c.ID); at < 0 || !d.staff[at].hasAccessOf(&c.Staff) {
 			return apikey.Of(c.ID)
 		}
+	case *EndAccess:
+		return d.accessGivenBy(c.Plain())
 	case *PutWebhook:
 		if old := d.integrations.Webhook(c.Venue, c.ID); old == nil || !old.hasAccessOf(&c.Webhook) {
 			return webhookID(c.ID)

@@ -85,16 +85,18 @@ const (
 	OfKey CredentialKind = iota
 	OfSession
 	OfStaff
+	OfChangedStaff // the member stays, with less access
 )
 
-// EndAccess is RevokeKey, RevokeSession or RemoveStaff, which leave the dependents alone, for a caller who has not chosen that. The
-// log decides, so that nothing can be created between the check and the revocation. It is idempotent. Errors: ErrHasDependents,
+// EndAccess is RevokeKey, RevokeSession, RemoveStaff or PutStaff, which leave the dependents alone, for a caller who has not chosen that. The
+// log decides, so that nothing can be created between the check and the revocation. It is safe to retry. Errors: ErrHasDependents,
 // and those of the plain command.
 type EndAccess struct {
 	Kind    CredentialKind
 	ID      string
 	Cascade bool      // revoke the dependents too; otherwise there must be none
 	Caller  apikey.ID // see DependentsOf
+	Change  PutStaff  // only for OfChangedStaff
 }
 
 var opEndAccess = opcode.Define[EndAccess](opcode.Op{Number: 219, Since: CreatorsVersion})
@@ -104,10 +106,13 @@ func (*EndAccess) Op() *opcode.Op { return opEndAccess }
 // Fields encodes or decodes the command.
 func (c *EndAccess) Fields(f *fields.Fields) {
 	fields.Fixed8(f, &c.Kind)
-	f.Require(c.Kind <= OfStaff, "the kind of credential is unknown")
+	f.Require(c.Kind <= OfChangedStaff, "the kind of credential is unknown")
 	fields.Blob(f, fields.Len8, &c.ID, MaxKeyText)
 	f.Flags(&c.Cascade)
 	fields.Fixed64(f, &c.Caller)
+	if c.Kind == OfChangedStaff {
+		c.Change.Fields(f)
+	}
 }
 
 // Plain returns the command that leaves the dependents alone.
@@ -117,6 +122,8 @@ func (c *EndAccess) Plain() Command {
 		return &RevokeKey{ID: c.ID}
 	case OfSession:
 		return &RevokeSession{ID: c.ID}
+	case OfChangedStaff:
+		return &c.Change
 	}
 	return &RemoveStaff{ID: c.ID}
 }
@@ -130,6 +137,9 @@ func (c *EndAccess) apply(d *Directory, now int64, out *shard.Result) {
 	c.Plain().apply(d, now, out)
 	if out.Err != nil {
 		return
+	}
+	if c.Kind == OfChangedStaff { // dependents leaves out the links that end with the member's sessions
+		d.sessions.revoke(now, c.Change.Owns)
 	}
 
 	// All dependents exist, so none of these commands fails.

@@ -40,7 +40,7 @@ for (const operation of Object.values(description.paths).flatMap(Object.values))
   const isFile = answers.some((content) => !content[JSON_TYPE]);
   const hasOtherForms = !isFile && answers.some((content) => Object.keys(content).length > 1 || content[JSON_TYPE].schema.oneOf);
   operation['x-usher'] = {
-    keyed: all.some((p) => p.name === 'Idempotency-Key'),
+    keyed: all.some((p) => p.name === 'Idempotency-Key' && !p['x-no-retry']),
     body: bodies?.[JSON_TYPE] ? named(firstForm(bodies[JSON_TYPE].schema), `${name}Request`) : '',
     fileType: ['application/octet-stream', 'text/csv'].find((type) => bodies?.[type]) ?? '',
     isFile,

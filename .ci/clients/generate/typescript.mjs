@@ -27,7 +27,7 @@ function method(verb, path, operation) {
   const name = operation.operationId;
   const parameters = (operation.parameters ?? []).map((p) => (p.$ref ? resolve(p.$ref) : p));
   const ids = [...path.matchAll(/{(\w+)}/g)].map((match) => match[1]);
-  const keyed = parameters.some((p) => p.name === 'Idempotency-Key');
+  const keyed = parameters.some((p) => p.name === 'Idempotency-Key' && !p['x-no-retry']);
   const bodies = operation.requestBody?.content;
   const fileType = ['application/octet-stream', 'text/csv'].find((type) => bodies?.[type]);
   const answers = Object.entries(operation.responses).filter(([status]) => status.startsWith('2')).map(([, answer]) => answer.content);

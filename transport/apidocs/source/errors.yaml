@@ -180,11 +180,17 @@ unknown_key:
   group: Callers
   cause: 'No key has this id.'
   do: 'List the keys with `GET /v1/keys`.'
+already_created:
+  status: 409
+  title: An earlier attempt has created it
+  group: Callers
+  cause: 'An earlier attempt with this `Idempotency-Key` has created the key or the sign-in link, whose secret cannot be shown again. `detail` has its id, and the `outcome` is `applied`.'
+  do: 'If you lack the secret, revoke the key or the link, and create another with a new `Idempotency-Key`.'
 has_dependents:
   status: 409
   title: It has created access that would outlast it
   group: Callers
-  cause: 'The key, session or member of staff has [dependents](/docs/api/keys#dependents), which `dependents` lists. Nothing is revoked yet.'
+  cause: 'The key, session or member of staff has [dependents](/docs/api/keys#dependents), which `dependents` lists. Nothing has changed yet.'
   do: 'Repeat the request with `dependents=keep` or `dependents=revoke`.'
   fields: {total: 1, dependents: [{kind: webhook, id: wh_0dqnxxkkn9pp3xps, name: 'https://shop.example/hook', venues: [metalist], created_at: '2026-12-24T10:00:00Z'}]}
 too_many_keys:

@@ -21,9 +21,10 @@ tags:
     those that they have created in turn. Changing a webhook's URL, venues or secret, or a person's address, role or venues, counts as
     creating. The caller of a revocation is not among them, nor is a link that ends anyway.
 
-    A revocation that would leave dependents gets 409 [`has_dependents`](/docs/api/errors#has_dependents) with their list, and changes
+    A revocation or a demotion that would leave dependents gets 409 [`has_dependents`](/docs/api/errors#has_dependents) with their list, and changes
     nothing. Repeat it with `dependents=keep` for a rotation, or with `dependents=revoke` after a leak. What you keep stays on record, so
-    you can list or revoke it later with the same request.
+    you can revoke it later with the same request. A key's expiry keeps its dependents, as a rotation does. To end them,
+    revoke the key, before or after it has expired.
 
     ## Buyer tokens
 
@@ -75,6 +76,7 @@ paths:
         the same name, distribute it to everyone who has the old one, and then [revoke](#revoke-a-key) the old key with `dependents=keep`.
       parameters:
       - {$ref: '#/components/parameters/OperatorThere'}
+      - {$ref: '#/components/parameters/CreationKey'}
       requestBody:
         required: true
         content:
@@ -90,7 +92,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/NewKey'}
               example: {key_id: key_d2f6k3x7q4ma, name: web-shop, role: shop, venues: [metalist], status: active, created_at: '2026-12-24T10:00:00Z', secret: usk_d2f6k3x7q4ma_7Q2…, signing_key: usig_W5R…}
-      x-errors: [too_many_keys, not_found]
+      x-errors: [already_created, too_many_keys, not_found]
   /v1/keys/{key_id}:
     delete:
       operationId: revokeKey

@@ -78,7 +78,9 @@ info:
     | cancel some tickets or units, move, resell, reissue, refund or pay out, block places, adjust a stock | is remembered for as long as the event exists, if the write has taken effect. It is required for an adjustment, for a block in a stock, and for a change that names a number of a booking's places or units. For places, `if_revision` will do instead |
     | create an event | returns the same event indefinitely, or 409 [`event_deleted`](/docs/api/errors#event_deleted) for 24 hours after its deletion. A different key, or none, gets 409 [`event_exists`](/docs/api/errors#event_exists) |
     | delete an event, a chart or a draft | is remembered for 24 hours, so a retry does not delete a new one with the same id |
-    | store a chart, change a webhook or a member of staff, or set a package, a waiting room, or a venue's profile, origins or quota | is remembered for 24 hours. A retry that would undo a later change gets 409 [`superseded`](/docs/api/errors#superseded) |
+    | store a chart, rotate a secret, change a webhook or a member of staff, or set a package, a waiting room, or a venue's profile, origins or quota | is remembered for 24 hours. A retry that would undo a later change gets 409 [`superseded`](/docs/api/errors#superseded) |
+    | add or withdraw invitations, remove a network, retry or drop dead letters | is remembered for 24 hours. The retry of a completed request changes nothing, and counts nothing as added or removed |
+    | create an API key or a sign-in link | creates only one. A retry gets 409 [`already_created`](/docs/api/errors#already_created), since the secret is not stored |
     | a buyer's requests to a waiting room | is accepted but not needed |
 
     A retry gets the original status and ids whatever has changed since: seats that were renamed or removed, prices, vouchers, ticket
@@ -126,12 +128,10 @@ info:
     `amount` pays once, and one without `amount` matches any: another move with the payment of the sale or of a move gets `already_booked`.
     A move that costs nothing is rejected if it names a `reference` or an `amount`, unless that `amount` is 0: no ledger would have the money.
 
-    After a rejection it is safe to refund the buyer, except in these cases:
-
-    | Rejection | First |
-    |---|---|
-    | [`already_booked`](/docs/api/errors#already_booked) | Read the booking in `booking_id`. The hold was paid with another reference or another `amount`, and the buyer has the seats. Or the reference has bought the booking. Or it has bought a move, but with another `amount` or to other tickets than the booking has now. Refund only a second payment |
-    | Of a booking that got 202 more than 24 hours ago | Search the [holder's bookings](/docs/api/bookings#list-bookings) for your reference, since a late payment books a new hold |
+    After a rejection it is safe to refund the buyer, unless it is [`already_booked`](/docs/api/errors#already_booked). Then read the
+    booking in `booking_id`, and refund only a second payment. The hold was paid with another reference or another `amount`, and the
+    buyer has the seats. Or the reference has bought the booking. Or it has bought a move, but with another `amount` or to other tickets
+    than the booking has now.
 
     ## Conditional writes
 
@@ -231,6 +231,12 @@ components:
       name: Idempotency-Key
       in: header
       description: 'Makes the request [safe to retry](/docs/api/#idempotency).'
+      schema: {type: string, minLength: 1, maxLength: 128}
+    CreationKey:
+      name: Idempotency-Key
+      in: header
+      description: 'With it, a retry [creates no second one](/docs/api/#idempotency).'
+      x-no-retry: true # the clients for backends do not retry by themselves, since that would not bring the secret
       schema: {type: string, minLength: 1, maxLength: 128}
     Column:
       name: column

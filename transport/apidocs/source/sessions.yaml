@@ -150,6 +150,7 @@ paths:
         key or the [member of staff](/docs/api/staff) behind the caller's own session.
       parameters:
       - {$ref: '#/components/parameters/OperatorThere'}
+      - {$ref: '#/components/parameters/CreationKey'}
       requestBody:
         required: true
         content:
@@ -165,7 +166,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/SignInLink'}
               example: {session_id: ses_k5w2d7qj3xna, name: North gate, role: door, venues: [metalist], method: link, status: unused, created_at: '2026-12-24T10:00:00Z', expires_at: '2026-12-24T10:10:00Z', token: usl_k5w2d7qj3xna_4HT…, url: 'https://tickets.example.com/console/sign-in#usl_k5w2d7qj3xna_4HT…', qr_svg: '<svg …></svg>'}
-      x-errors: [too_many_sessions, not_found]
+      x-errors: [already_created, too_many_sessions, not_found]
   /v1/sessions/{session_id}:
     delete:
       operationId: revokeSession

@@ -60,9 +60,12 @@ paths:
         Omitted fields are unchanged. A new address, role or list of venues ends the person's sessions and links, as
         [removing them](#remove-a-member-of-staff) does. A new name applies from their next link. No mail is sent. The operation is
         idempotent, so retry it until it succeeds.
+
+        A change that takes a permission or a venue away, or replaces the address, is a demotion. Only a demotion needs `dependents`.
       parameters:
       - {$ref: '#/components/parameters/OperatorThere'}
       - {name: staff_id, in: path, required: true, schema: {type: string}, example: stf_5d1c07a9e3b2f8406c7a91de}
+      - {$ref: '#/components/parameters/Dependents'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
@@ -76,7 +79,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/StaffMember'}
-      x-errors: [unknown_staff, staff_exists, not_found]
+      x-errors: [has_dependents, unknown_staff, staff_exists, not_found]
     delete:
       operationId: removeStaff
       tags: [Staff]

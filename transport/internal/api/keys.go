@@ -24,7 +24,6 @@ func (a *API) listKeys(ctx context.Context, _ dispatch.None) ([]access.Key, erro
 	return a.Backend.Keys.Keys(ctx)
 }
 
-// readNewKey needs no idempotency key: a key that was made twice can be revoked.
 func readNewKey(c *Request) access.NewKey {
 	body := c.Body()
 	n := access.NewKey{Name: body.Text("name"), Role: access.Role(body.Text("role"))}
@@ -39,7 +38,8 @@ func readNewKey(c *Request) access.NewKey {
 			body.Refuse("expires_at", err.Error())
 		}
 	}
-	c.IdempotencyKey()
+	n.By = c.Caller.Identity
+	n.IdempotencyKey = c.IdempotencyKey()
 	return n
 }
 

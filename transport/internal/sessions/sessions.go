@@ -117,7 +117,6 @@ type linkRequest struct {
 
 func (r *linkRequest) Exposed() any { return &r.NewLink }
 
-// readLink decodes a request for a sign-in link. It needs no idempotency key: a link that was made twice expires unused.
 func (s *Service) readLink(c *dispatch.Request, guessed string) linkRequest {
 	if s.RequireURL {
 		guessed = ""
@@ -134,7 +133,7 @@ func (s *Service) readLink(c *dispatch.Request, guessed string) linkRequest {
 	} else if !IsURL(r.origin) {
 		body.Refuse("origin", "must be the address that precedes /console, such as https://tickets.example.com")
 	}
-	c.IdempotencyKey()
+	r.IdempotencyKey = c.IdempotencyKey()
 	return r
 }
 

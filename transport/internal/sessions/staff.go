@@ -40,6 +40,7 @@ func (s *Service) readNewStaff(c *dispatch.Request) access.NewStaff {
 }
 
 func readStaffChange(c *dispatch.Request) access.StaffChange {
+	dependents := access.Dependents(c.Query().Text("dependents"))
 	body := c.Body()
 	ifGiven := func(name string) *string {
 		if !body.Has(name) {
@@ -51,7 +52,8 @@ func readStaffChange(c *dispatch.Request) access.StaffChange {
 	if body.Has("venues") {
 		change.Venues = new(readVenues(body))
 	}
-	c.IdempotencyKey() // checked, but not used: the same change has no effect the second time
+	change.Dependents = dependents
+	c.IdempotencyKey() // only the request's attempt uses it
 	return change
 }
 

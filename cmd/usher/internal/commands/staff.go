@@ -106,6 +106,7 @@ type staffChangeCmd struct {
 	Role      *string  `env:"-" placeholder:"ROLE" help:"Their new role: door, viewer, box-office, shop or admin."`
 	Venue     []string `env:"-" sep:"none" xor:"venues" placeholder:"ID" help:"Restrict them to this venue, in place of their current ones. Repeatable."`
 	AllVenues bool     `env:"-" xor:"venues" help:"Give them all venues, as an admin must have."`
+	dependentsFlag
 	client.AdminWrite
 }
 
@@ -118,7 +119,9 @@ func (c *staffChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 	if cmp.Or(c.Email, c.Name, c.Role) == nil && body.Venues == nil {
 		return errors.New("nothing to change: give a flag such as --role or --venue")
 	}
-	return c.withPath(ctx, c.AdminFlag, func(path string) error { return client.Show(ctx, t, c, client.Patch(path, body), printStaff) })
+	return c.withPath(ctx, c.AdminFlag, func(path string) error {
+		return showDependents(t, client.Show(ctx, t, c, client.Patch(c.withChoice(path), body), printStaff))
+	})
 }
 
 type staffRemoveCmd struct {

@@ -13,7 +13,7 @@ const PAGE_FAULTS = new Set([
   'too_many_webhooks', 'unknown_chart', 'unknown_checkin', 'unknown_erasure', 'unknown_invitation', 'unknown_key', 'unknown_node', 'unknown_webhook',
   'unsupported_media_type', 'upgrade_required', 'webhook_exists',
   'identity_provider_failed', 'too_many_sessions', 'unknown_session', 'chart_replaced', 'draft_changed', 'unknown_draft',
-  'has_dependents', 'superseded', 'staff_exists', 'too_many_staff', 'unknown_staff', 'hold_not_accepted', 'too_many_lines', 'room_in_use',
+  'already_created', 'has_dependents', 'superseded', 'staff_exists', 'too_many_staff', 'unknown_staff', 'hold_not_accepted', 'too_many_lines', 'room_in_use',
   'booking_exhausted', 'count_changed', 'not_current_night', 'own_listing', 'too_few_units', 'unit_unavailable',
 ]);
 

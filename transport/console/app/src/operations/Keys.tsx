@@ -90,7 +90,7 @@ function NewKey({ endsTrust, onCreated, onClose }: { endsTrust: boolean; onCreat
 
   async function create() {
     const body = { name, role, venues: hasVenues ? venuesOf(scope) : undefined, expires_at: lastDay || undefined };
-    onCreated(await call('POST', '/v1/keys', { body, attempts: 1 })); // a retry would make a second key
+    onCreated(await call('POST', '/v1/keys', { body }));
     onClose();
   }
   return (

@@ -22,38 +22,45 @@ interface Props {
 
 const kindNames = (): Record<Dependent['kind'], string> => ({ key: t('Key'), staff: t('Member of staff'), session: t('Session'), webhook: t('Webhook') });
 
-/** Confirms the end of a key, a session or a member of staff. If the server lists dependents, it asks what becomes of them. */
-export function ConfirmRevocation({ revoke, children, ...dialog }: Props) {
+/** Runs a write that may end access. If the server lists dependents, `question` asks what becomes of them, for the next attempt. */
+export function useDependents() {
   const [dependents, setDependents] = useState<Dependent[]>();
   const [choice, setChoice] = useState<Choice | ''>('');
 
-  async function attempt(reason: string) {
+  async function withChoice<T>(write: (query: Revocation['query']) => Promise<T>): Promise<T> {
     try {
-      await revoke({ reason, query: { dependents: choice || undefined } });
+      return await write({ dependents: choice || undefined });
     } catch (error) {
       if (error instanceof UsherError && error.code === 'has_dependents') setDependents(error.dependents);
       throw error;
     }
   }
+  const question = dependents && (
+    <>
+      <Table
+        label={t('Access that it has created')} rows={dependents} rowKey={(one) => one.id}
+        columns={[
+          { title: t('Name'), cell: (one) => one.name },
+          { title: t('Kind'), cell: (one) => kindNames()[one.kind] },
+          { title: t('Created'), minor: true, cell: (one) => formatDateTime(one.created_at) },
+        ]}
+      />
+      <SelectField<Choice | ''>
+        label={t('What becomes of these?')} name="dependents" required value={choice} onChange={setChoice}
+        options={[['', ''], ['keep', t('Keep them: I trust them all')], ['revoke', t('Revoke them too')]]}
+      />
+    </>
+  );
+  return { withChoice, question };
+}
+
+/** Confirms the end of a key, a session or a member of staff. */
+export function ConfirmRevocation({ revoke, children, ...dialog }: Props) {
+  const { withChoice, question } = useDependents();
   return (
-    <Confirm {...dialog} onConfirm={({ reason }) => attempt(reason)}>
+    <Confirm {...dialog} onConfirm={({ reason }) => withChoice((query) => revoke({ reason, query }))}>
       {children}
-      {dependents && (
-        <>
-          <Table
-            label={t('Access that it has created')} rows={dependents} rowKey={(one) => one.id}
-            columns={[
-              { title: t('Name'), cell: (one) => one.name },
-              { title: t('Kind'), cell: (one) => kindNames()[one.kind] },
-              { title: t('Created'), minor: true, cell: (one) => formatDateTime(one.created_at) },
-            ]}
-          />
-          <SelectField<Choice | ''>
-            label={t('What becomes of these?')} name="dependents" required value={choice} onChange={setChoice}
-            options={[['', ''], ['keep', t('Keep them: I trust them all')], ['revoke', t('Revoke them too')]]}
-          />
-        </>
-      )}
+      {question}
     </Confirm>
   );
 }

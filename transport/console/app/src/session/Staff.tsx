@@ -9,7 +9,7 @@ import { t } from '../text/t';
 import { Button, Dialog, Empty, Form, Loaded, Notice, SearchField, Table, TextField, toast } from '../ui';
 import { scopeText } from '../venues/known';
 import { accessBody, AccessFields, type Access } from './AccessFields';
-import { ConfirmRevocation, type Revocation } from './Revocation';
+import { ConfirmRevocation, useDependents, type Revocation } from './Revocation';
 import { roleName } from './roles';
 import { options } from './state';
 
@@ -70,10 +70,13 @@ function MemberDialog({ member, onSaved, onClose }: { member?: Member; onSaved: 
   const [name, setName] = useState(member?.name ?? '');
   const [email, setEmail] = useState(member?.email ?? '');
   const [access, setAccess] = useState<Access>({ role: member?.role ?? 'door', scope: member?.venues.length ? member.venues : 'all' });
+  const { withChoice, question } = useDependents();
 
   async function save(attempt: Attempt) {
     const body = { name: name.trim(), email: email.trim(), ...accessBody(access) };
-    const saved = await (member ? call('PATCH', '/v1/staff/{staff_id}', { path: { staff_id: member.staff_id }, body }) : call('POST', '/v1/staff', { body, ...attempt }));
+    const saved = await (member
+      ? withChoice((query) => call('PATCH', '/v1/staff/{staff_id}', { path: { staff_id: member.staff_id }, query, body }))
+      : call('POST', '/v1/staff', { body, ...attempt }));
     toast(!member && options.value?.mail ? t('A sign-in link is on its way to {address}.', { address: saved.email }) : t('Saved.'));
     onSaved();
     onClose();
@@ -85,6 +88,7 @@ function MemberDialog({ member, onSaved, onClose }: { member?: Member; onSaved: 
         <TextField label={t('E-mail')} name="email" inputMode="email" hint={t('Whoever can read this mailbox can sign in.')} required maxLength={254} value={email} onChange={setEmail} />
         <AccessFields value={access} onChange={setAccess} />
         {member && <p class="muted">{t('A change of the address, the role or the venues ends their sessions.')}</p>}
+        {question}
       </Form>
     </Dialog>
   );

@@ -138,6 +138,7 @@ function sentenceFor(error: UsherError): string | undefined {
 
     case 'unknown_key': return t('This key no longer exists.');
     case 'too_many_keys': return t('There are too many keys. Revoke those that nobody uses.');
+    case 'already_created': return t('It was created, but the response with its secret was lost. Revoke it in the list, and create another.');
     case 'has_dependents': return t('Nothing has changed yet. Choose what becomes of the access that it has created.');
     case 'unknown_session': return t('This session has ended already.');
     case 'too_many_sessions': return t('There are too many sessions. Revoke those that nobody uses.');
