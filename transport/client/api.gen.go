@@ -1136,6 +1136,12 @@ const (
 	RemoveStaffParamsDependentsRevoke RemoveStaffParamsDependents = "revoke"
 )
 
+// Defines values for ChangeStaffParamsDependents.
+const (
+	ChangeStaffParamsDependentsKeep   ChangeStaffParamsDependents = "keep"
+	ChangeStaffParamsDependentsRevoke ChangeStaffParamsDependents = "revoke"
+)
+
 // Defines values for TicketCodeParamsFormat.
 const (
 	TicketCodeParamsFormatPng TicketCodeParamsFormat = "png"
@@ -9274,6 +9280,15 @@ type RemoveStaffParams struct {
 // RemoveStaffParamsDependents defines parameters for RemoveStaff.
 type RemoveStaffParamsDependents string
 
+// ChangeStaffParams defines parameters for ChangeStaff.
+type ChangeStaffParams struct {
+	// Dependents What becomes of its dependents. Required if there are any.
+	Dependents ChangeStaffParamsDependents `form:"dependents" json:"dependents,omitzero"`
+}
+
+// ChangeStaffParamsDependents defines parameters for ChangeStaff.
+type ChangeStaffParamsDependents string
+
 // StocksParams defines parameters for Stocks.
 type StocksParams struct {
 	VenueID string `form:"venue_id" json:"venue_id,omitzero"`
@@ -9782,7 +9797,7 @@ func (c *Client) AdminDoctor(ctx context.Context, options ...Option) (*Checkup, 
 
 // AdminDropMessages calls POST /v1/admin/hooks/drop: drop dead-lettered messages.
 func (c *Client) AdminDropMessages(ctx context.Context, body FailedMessageChoice, options ...Option) (*MessageCount, error) {
-	return answer[MessageCount](ctx, c, call{method: "POST", path: "/v1/admin/hooks/drop", body: &body}, options)
+	return answer[MessageCount](ctx, c, call{method: "POST", path: "/v1/admin/hooks/drop", keyed: true, body: &body}, options)
 }
 
 // AdminFailedMessages calls GET /v1/admin/hooks/failed: list dead-lettered messages.
@@ -9795,7 +9810,7 @@ func (p AdminFailedMessagesParams) apply(c *call) error { return c.addQuery(p) }
 
 // AdminRetryMessages calls POST /v1/admin/hooks/retry: resend dead-lettered messages.
 func (c *Client) AdminRetryMessages(ctx context.Context, body FailedMessageChoice, options ...Option) (*MessageCount, error) {
-	return answer[MessageCount](ctx, c, call{method: "POST", path: "/v1/admin/hooks/retry", body: &body}, options)
+	return answer[MessageCount](ctx, c, call{method: "POST", path: "/v1/admin/hooks/retry", keyed: true, body: &body}, options)
 }
 
 // AdminEndPayment calls POST /v1/admin/payments/end: resolve a payment manually.
@@ -10780,9 +10795,12 @@ func (c *Client) RemoveStaff(ctx context.Context, staffID string, options ...Opt
 func (p RemoveStaffParams) apply(c *call) error { return c.addQuery(p) }
 
 // ChangeStaff calls PATCH /v1/staff/{staff_id}: change a member of staff.
+// It takes [ChangeStaffParams] as an option.
 func (c *Client) ChangeStaff(ctx context.Context, staffID string, body StaffChange, options ...Option) (*StaffMember, error) {
 	return answer[StaffMember](ctx, c, call{method: "PATCH", path: "/v1/staff/{staff_id}", ids: []string{staffID}, keyed: true, body: &body}, options)
 }
+
+func (p ChangeStaffParams) apply(c *call) error { return c.addQuery(p) }
 
 // Stocks calls GET /v1/stocks: list stocks.
 // It takes [StocksParams] as an option.
@@ -10963,12 +10981,12 @@ func (p DeadLettersParams) apply(c *call) error { return c.addQuery(p) }
 
 // DropDeadLetters calls POST /v1/venues/{venue_id}/webhooks/{webhook_id}/dead-letters/drop: drop dead letters.
 func (c *Client) DropDeadLetters(ctx context.Context, venueID string, webhookID string, body DeadLetterChoice, options ...Option) (*DropDeadLettersResult, error) {
-	return answer[DropDeadLettersResult](ctx, c, call{method: "POST", path: "/v1/venues/{venue_id}/webhooks/{webhook_id}/dead-letters/drop", ids: []string{venueID, webhookID}, body: &body}, options)
+	return answer[DropDeadLettersResult](ctx, c, call{method: "POST", path: "/v1/venues/{venue_id}/webhooks/{webhook_id}/dead-letters/drop", ids: []string{venueID, webhookID}, keyed: true, body: &body}, options)
 }
 
 // RetryDeadLetters calls POST /v1/venues/{venue_id}/webhooks/{webhook_id}/dead-letters/retry: retry dead letters.
 func (c *Client) RetryDeadLetters(ctx context.Context, venueID string, webhookID string, body DeadLetterChoice, options ...Option) (*RetryDeadLettersResult, error) {
-	return answer[RetryDeadLettersResult](ctx, c, call{method: "POST", path: "/v1/venues/{venue_id}/webhooks/{webhook_id}/dead-letters/retry", ids: []string{venueID, webhookID}, body: &body}, options)
+	return answer[RetryDeadLettersResult](ctx, c, call{method: "POST", path: "/v1/venues/{venue_id}/webhooks/{webhook_id}/dead-letters/retry", ids: []string{venueID, webhookID}, keyed: true, body: &body}, options)
 }
 
 // RotateVenueWebhookSecret calls POST /v1/venues/{venue_id}/webhooks/{webhook_id}/rotate-secret: rotate a webhook's secret.

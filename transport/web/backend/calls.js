@@ -147,8 +147,8 @@ export class Backend extends Connection {
   async deleteVenueWebhook(venue_id, webhook_id, o) { return this.call('DELETE', `/v1/venues/${segment('venue_id', venue_id)}/webhooks/${segment('webhook_id', webhook_id)}`, o, { keyed: true }); }
   async rotateVenueWebhookSecret(venue_id, webhook_id, body, o) { return this.call('POST', `/v1/venues/${segment('venue_id', venue_id)}/webhooks/${segment('webhook_id', webhook_id)}/rotate-secret`, o, { body, keyed: true }); }
   async deadLetters(venue_id, webhook_id, o) { return this.call('GET', `/v1/venues/${segment('venue_id', venue_id)}/webhooks/${segment('webhook_id', webhook_id)}/dead-letters`, o); }
-  async retryDeadLetters(venue_id, webhook_id, body, o) { return this.call('POST', `/v1/venues/${segment('venue_id', venue_id)}/webhooks/${segment('webhook_id', webhook_id)}/dead-letters/retry`, o, { body }); }
-  async dropDeadLetters(venue_id, webhook_id, body, o) { return this.call('POST', `/v1/venues/${segment('venue_id', venue_id)}/webhooks/${segment('webhook_id', webhook_id)}/dead-letters/drop`, o, { body }); }
+  async retryDeadLetters(venue_id, webhook_id, body, o) { return this.call('POST', `/v1/venues/${segment('venue_id', venue_id)}/webhooks/${segment('webhook_id', webhook_id)}/dead-letters/retry`, o, { body, keyed: true }); }
+  async dropDeadLetters(venue_id, webhook_id, body, o) { return this.call('POST', `/v1/venues/${segment('venue_id', venue_id)}/webhooks/${segment('webhook_id', webhook_id)}/dead-letters/drop`, o, { body, keyed: true }); }
   async venueOrigins(venue_id, o) { return this.call('GET', `/v1/venues/${segment('venue_id', venue_id)}/origins`, o); }
   async setVenueOrigins(venue_id, body, o) { return this.call('PUT', `/v1/venues/${segment('venue_id', venue_id)}/origins`, o, { body, keyed: true }); }
   async batch(body, o) { return this.call('POST', '/v1/batch', o, { body }); }
@@ -186,6 +186,6 @@ export class Backend extends Connection {
   async adminOpenPayments(o) { return this.call('GET', '/v1/admin/payments/open', o); }
   async adminEndPayment(body, o) { return this.call('POST', '/v1/admin/payments/end', o, { body }); }
   async adminFailedMessages(o) { return this.call('GET', '/v1/admin/hooks/failed', o); }
-  async adminRetryMessages(body, o) { return this.call('POST', '/v1/admin/hooks/retry', o, { body }); }
-  async adminDropMessages(body, o) { return this.call('POST', '/v1/admin/hooks/drop', o, { body }); }
+  async adminRetryMessages(body, o) { return this.call('POST', '/v1/admin/hooks/retry', o, { body, keyed: true }); }
+  async adminDropMessages(body, o) { return this.call('POST', '/v1/admin/hooks/drop', o, { body, keyed: true }); }
 }

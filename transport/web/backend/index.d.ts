@@ -384,9 +384,9 @@ export class Backend extends Connection {
     /** List a webhook's dead letters: `GET /v1/venues/{venue_id}/webhooks/{webhook_id}/dead-letters` */
     deadLetters(venue_id: string, webhook_id: string, o?: CallOptions & Query<"deadLetters">): Promise<DeadLetterPage>;
     /** Retry dead letters: `POST /v1/venues/{venue_id}/webhooks/{webhook_id}/dead-letters/retry` */
-    retryDeadLetters(venue_id: string, webhook_id: string, body: DeadLetterChoice, o?: CallOptions): Promise<{ messages: number; }>;
+    retryDeadLetters(venue_id: string, webhook_id: string, body: DeadLetterChoice, o?: WriteOptions): Promise<{ messages: number; }>;
     /** Drop dead letters: `POST /v1/venues/{venue_id}/webhooks/{webhook_id}/dead-letters/drop` */
-    dropDeadLetters(venue_id: string, webhook_id: string, body: DeadLetterChoice, o?: CallOptions): Promise<{ messages: number; }>;
+    dropDeadLetters(venue_id: string, webhook_id: string, body: DeadLetterChoice, o?: WriteOptions): Promise<{ messages: number; }>;
     /** List the allowed origins: `GET /v1/venues/{venue_id}/origins` */
     venueOrigins(venue_id: string, o?: CallOptions & Query<"venueOrigins">): Promise<VenueOrigins>;
     /** Set the allowed origins: `PUT /v1/venues/{venue_id}/origins` */
@@ -424,7 +424,7 @@ export class Backend extends Connection {
     /** Add a member of staff: `POST /v1/staff` */
     addStaff(body: StaffRequest, o?: WriteOptions): Promise<StaffMember>;
     /** Change a member of staff: `PATCH /v1/staff/{staff_id}` */
-    changeStaff(staff_id: string, body: StaffChange, o?: WriteOptions): Promise<StaffMember>;
+    changeStaff(staff_id: string, body: StaffChange, o?: WriteOptions & Query<"changeStaff">): Promise<StaffMember>;
     /** Remove a member of staff: `DELETE /v1/staff/{staff_id}` */
     removeStaff(staff_id: string, o?: WriteOptions & Query<"removeStaff">): Promise<void>;
     /** List venues: `GET /v1/venues` */
@@ -462,9 +462,9 @@ export class Backend extends Connection {
     /** List dead-lettered messages: `GET /v1/admin/hooks/failed` */
     adminFailedMessages(o?: CallOptions & Query<"adminFailedMessages">): Promise<FailedMessagePage>;
     /** Resend dead-lettered messages: `POST /v1/admin/hooks/retry` */
-    adminRetryMessages(body: FailedMessageChoice, o?: CallOptions): Promise<MessageCount>;
+    adminRetryMessages(body: FailedMessageChoice, o?: WriteOptions): Promise<MessageCount>;
     /** Drop dead-lettered messages: `POST /v1/admin/hooks/drop` */
-    adminDropMessages(body: FailedMessageChoice, o?: CallOptions): Promise<MessageCount>;
+    adminDropMessages(body: FailedMessageChoice, o?: WriteOptions): Promise<MessageCount>;
 }
 
 export type AcceptRequest = Api["AcceptRequest"];
