@@ -7848,6 +7848,8 @@ export interface components {
     parameters: {
         /** Makes the request safe to retry. */
         IdempotencyKey: string;
+        /** With it, a retry creates no second one. */
+        CreationKey: string;
         /** Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column. */
         Column: string[];
         /** The sheet of a workbook to read. */
@@ -10682,7 +10684,10 @@ export interface operations {
     retryDeadLetters: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
             path: {
                 venue_id: string;
                 webhook_id: string;
@@ -10695,7 +10700,10 @@ export interface operations {
     dropDeadLetters: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
             path: {
                 venue_id: string;
                 webhook_id: string;
@@ -10766,6 +10774,8 @@ export interface operations {
             header?: {
                 /** Any value. Required only on the operations listener. */
                 "Usher-Operator"?: components["parameters"]["OperatorThere"];
+                /** With it, a retry creates no second one. */
+                "Idempotency-Key"?: components["parameters"]["CreationKey"];
             };
             path?: never;
             cookie?: never;
@@ -10894,6 +10904,8 @@ export interface operations {
             header?: {
                 /** Any value. Required only on the operations listener. */
                 "Usher-Operator"?: components["parameters"]["OperatorThere"];
+                /** With it, a retry creates no second one. */
+                "Idempotency-Key"?: components["parameters"]["CreationKey"];
             };
             path?: never;
             cookie?: never;
@@ -10966,7 +10978,10 @@ export interface operations {
     };
     changeStaff: {
         parameters: {
-            query?: never;
+            query?: {
+                /** What becomes of its dependents. Required if there are any. */
+                dependents?: components["parameters"]["Dependents"];
+            };
             header?: {
                 /** Any value. Required only on the operations listener. */
                 "Usher-Operator"?: components["parameters"]["OperatorThere"];
@@ -11218,7 +11233,10 @@ export interface operations {
     adminRetryMessages: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
             path?: never;
             cookie?: never;
         };
@@ -11228,7 +11246,10 @@ export interface operations {
     adminDropMessages: {
         parameters: {
             query?: never;
-            header?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
             path?: never;
             cookie?: never;
         };

@@ -5300,6 +5300,8 @@ export interface components {
 	parameters: {
 		/** Makes the request safe to retry. */
 		IdempotencyKey: string;
+		/** With it, a retry creates no second one. */
+		CreationKey: string;
 		/** Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column. */
 		Column: string[];
 		/** The sheet of a workbook to read. */
@@ -8133,7 +8135,10 @@ export interface operations {
 	retryDeadLetters: {
 		parameters: {
 			query?: never;
-			header?: never;
+			header?: {
+				/** Makes the request safe to retry. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
 			path: {
 				venue_id: string;
 				webhook_id: string;
@@ -8146,7 +8151,10 @@ export interface operations {
 	dropDeadLetters: {
 		parameters: {
 			query?: never;
-			header?: never;
+			header?: {
+				/** Makes the request safe to retry. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
 			path: {
 				venue_id: string;
 				webhook_id: string;
@@ -8217,6 +8225,8 @@ export interface operations {
 			header?: {
 				/** Any value. Required only on the operations listener. */
 				"Usher-Operator"?: components["parameters"]["OperatorThere"];
+				/** With it, a retry creates no second one. */
+				"Idempotency-Key"?: components["parameters"]["CreationKey"];
 			};
 			path?: never;
 			cookie?: never;
@@ -8345,6 +8355,8 @@ export interface operations {
 			header?: {
 				/** Any value. Required only on the operations listener. */
 				"Usher-Operator"?: components["parameters"]["OperatorThere"];
+				/** With it, a retry creates no second one. */
+				"Idempotency-Key"?: components["parameters"]["CreationKey"];
 			};
 			path?: never;
 			cookie?: never;
@@ -8417,7 +8429,10 @@ export interface operations {
 	};
 	changeStaff: {
 		parameters: {
-			query?: never;
+			query?: {
+				/** What becomes of its dependents. Required if there are any. */
+				dependents?: components["parameters"]["Dependents"];
+			};
 			header?: {
 				/** Any value. Required only on the operations listener. */
 				"Usher-Operator"?: components["parameters"]["OperatorThere"];
@@ -8669,7 +8684,10 @@ export interface operations {
 	adminRetryMessages: {
 		parameters: {
 			query?: never;
-			header?: never;
+			header?: {
+				/** Makes the request safe to retry. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
 			path?: never;
 			cookie?: never;
 		};
@@ -8679,7 +8697,10 @@ export interface operations {
 	adminDropMessages: {
 		parameters: {
 			query?: never;
-			header?: never;
+			header?: {
+				/** Makes the request safe to retry. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
 			path?: never;
 			cookie?: never;
 		};
