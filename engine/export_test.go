@@ -108,6 +108,38 @@ func (eng *Engine) BookOver(ctx context.Context, r BookRequest, happens func()) 
 	return a.outcome(ctx)
 }
 
+// ChangeChartOver makes one attempt of ChangeChart, with a call of happens between its last read and its commit.
+func (eng *Engine) ChangeChartOver(ctx context.Context, r ChartChange, happens func()) error {
+	e := instanceOf(eng)
+	ref, err := e.catalog.Event(ctx, r.EventID)
+	if err != nil {
+		return err
+	}
+	cmd, _, err := e.events.PlanChart(ctx, ref, r.move())
+	if err != nil {
+		return err
+	}
+	happens()
+	_, err = e.replicas.Commit(ctx, ref.Group, cmd)
+	return err
+}
+
+// CancelOver is ChangeChartOver for the cancellation of a whole booking.
+func (eng *Engine) CancelOver(ctx context.Context, r CancelRequest, happens func()) error {
+	e := instanceOf(eng)
+	ref, change, err := e.findCancellation(ctx, &r)
+	if err != nil {
+		return err
+	}
+	cmd, err := cancelWhole(ctx, ref, change, inventory.Key{})
+	if err != nil {
+		return err
+	}
+	happens()
+	_, err = e.replicas.Commit(ctx, ref.Group, cmd)
+	return err
+}
+
 // Forgotten reports whether a checkout is no longer in its group's log.
 func (eng *Engine) Forgotten(group int, checkout uint32) bool {
 	known := true

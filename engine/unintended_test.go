@@ -1,6 +1,8 @@
 package engine_test
 
 import (
+	"maps"
+	"slices"
 	"testing"
 	"time"
 
@@ -8,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/invalid"
+	"github.com/usherhq/usher/shard/boxoffice"
 )
 
 // renamedHouse is innChart with another section, and so with other ids.
@@ -41,6 +44,34 @@ func TestRenamedSectionFreesNothing(t *testing.T) {
 	refused(t, n.Engine, engine.HoldRequest{EventID: n.ids[0], SeatIDs: []string{"101a"}}, engine.ErrSeatsUnavailable)
 	must(n.ChangeChart(ctx, engine.ChartChange{EventID: n.ids[1], ChartID: "inn", Override: true}))(t)
 	hold(t, n.Engine, n.ids[1], "101a")
+}
+
+func TestBlockThatOvertakesAMoveIsKept(t *testing.T) {
+	t.Parallel()
+	beds := []engine.AreaRequest{{AreaID: "dorm", Quantity: 3}}
+	cases := map[string]struct {
+		block engine.BlockRequest
+		want  error
+	}{
+		"a blocked seat":    {engine.BlockRequest{SeatIDs: []string{"101"}}, boxoffice.ErrChartChanged},
+		"an allotted seat":  {engine.BlockRequest{SeatIDs: []string{"101"}, Channel: "agency", ChannelKey: "the agency's key"}, boxoffice.ErrChartChanged},
+		"too many places":   {engine.BlockRequest{Areas: beds}, boxoffice.ErrChartChanged},
+		"places that fit":   {engine.BlockRequest{Areas: engine.Counts{"dorm": 2}.Areas()}, nil},
+		"a seat that stays": {engine.BlockRequest{SeatIDs: []string{"102"}}, nil},
+	}
+	n := openInn(t, len(cases), nil)
+	smaller := renamedHouse()
+	smaller.Areas[0].Capacity = 2
+	putChart(t, n.Engine, "inn", smaller)
+
+	for night, name := range slices.Sorted(maps.Keys(cases)) {
+		c := cases[name]
+		c.block.EventID = n.ids[night]
+		c.block.IdempotencyKey = newKey()
+		move := engine.ChartChange{EventID: n.ids[night], ChartID: "inn", Renamed: map[string]string{"102": "102a"}}
+		wantIs(t, name, n.ChangeChartOver(t.Context(), move, func() { must(n.Block(t.Context(), c.block))(t) }), c.want)
+		n.same(name, len(must(n.Blocks(t.Context(), n.ids[night]))(t).Items), 1)
+	}
 }
 
 func TestRenamedAreaKeepsItsLimit(t *testing.T) {

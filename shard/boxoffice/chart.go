@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// ErrChartChanged means that an event has another plan than the one that a command continues.
+// ErrChartChanged means that an event has another plan, or other blocks, than a command was built for.
 var ErrChartChanged = errors.New("usher: the event's chart was changed concurrently")
 
 // ChangeChart moves an event to another chart while it is on sale. The event's group already has the chart and the plan. The new
@@ -44,7 +44,13 @@ type ChangeChart struct {
 	Override bool
 	// Products replaces the limits of the event's products, whose areas may be others now.
 	Products *inventory.ProductLimits
+	// KeepBlocks says that the sender has seen no block or allotment that the new chart would drop. If there is one, the error is
+	// ErrChartChanged. It needs KeepBlocksVersion.
+	KeepBlocks bool
 }
+
+// KeepBlocksVersion adds ChangeChart.KeepBlocks.
+const KeepBlocksVersion = 20
 
 // MergedCategory holds the numbers of a category before and after a chart change. Categories are numbered from 1.
 type MergedCategory struct{ From, Into uint32 }
@@ -118,6 +124,7 @@ func (c *ChangeChart) Fields(f *fields.Fields) {
 	fields.Optional(f, &c.Offers, (*inventory.OfferRules).Fields)
 	f.Bool(&c.Override)
 	fields.Optional(f, &c.Products, (*inventory.ProductLimits).Fields)
+	f.Bool(&c.KeepBlocks)
 }
 
 // apply sets out.Count to the new version of the settings. The error is inventory.ErrSeatsUnavailable, with the conflicts, if a
@@ -135,6 +142,8 @@ func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 		case c.IfVersion != 0 && c.IfVersion != history.version():
 			out.Err = ErrSettingsChanged
 		case c.refusesUnits(o, now, out):
+		case c.KeepBlocks && c.losesBlocks(o, now):
+			out.Err = ErrChartChanged
 		case c.Priced && !history.keep(e):
 			out.Err = ErrTooManySettings
 		default:
@@ -167,6 +176,17 @@ func (c *ChangeChart) refusesUnits(o *Office, now int64, out *shard.Result) bool
 		out.Err = o.refuseUnits(now, c.Event, plan, out)
 	}
 	return out.Err != nil
+}
+
+// losesBlocks is false for a plan that State.ChangeChart will reject with a more useful error.
+func (c *ChangeChart) losesBlocks(o *Office, now int64) bool {
+	plan, err := o.seats.Plan(c.Plan)
+	if err != nil {
+		return false
+	}
+	o.seats.EndExpired(now, c.Event)
+	e := o.seats.Event(c.Event)
+	return e.RefuseChart(plan, new(inventory.Outcome)) == nil && e.LosesBlocks(plan)
 }
 
 // noteRenamed moves the bookings of renamed seats to the end of the feed, so that its readers see the new names.

@@ -85,6 +85,7 @@ var encodings = []struct {
 	}}, "0000000000" + "010163020401" + "010304050101" + "010607" + "010174" + "0108090114"},
 	{&ChangeEvent{Limits: inventory.HoldLimits{Offers: &inventory.OfferRules{HoldSeconds: 3}}}, strings.Repeat("00", 64) + "0103"},
 	{&ChangeChart{Offers: &inventory.OfferRules{HoldSeconds: 3}}, strings.Repeat("00", 169) + "0103"},
+	{&ChangeChart{KeepBlocks: true}, strings.Repeat("00", 172) + "01"},
 	{&ChangeChart{Products: &inventory.ProductLimits{{}, {Product: 1, Places: 3}}}, strings.Repeat("00", 171) + "01" + "0200000103"},
 	{&ChangeEvent{Limits: inventory.HoldLimits{Products: &inventory.ProductLimits{{Places: 3}}}}, strings.Repeat("00", 72) + "01" + "010003"},
 	{&LimitHolds{Limits: inventory.HoldLimits{Products: &inventory.ProductLimits{{Places: 3}}}}, strings.Repeat("00", 10) + "01" + "010003"},

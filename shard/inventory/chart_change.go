@@ -41,6 +41,23 @@ func (e *Event) RefuseChart(plan *seating.Plan, out *Outcome) error {
 	return nil
 }
 
+// LosesBlocks reports whether a plan, which RefuseChart has allowed, lacks a seat or a free place that is blocked or in a channel.
+// The caller has ended expired holds and blocks. Read-only.
+func (e *Event) LosesBlocks(plan *seating.Plan) bool {
+	for seat := range e.seats {
+		isRemoved := e.offers(seat) && !plan.Has(seat)
+		if isRemoved && e.Status(seat) == Blocked { // allotted seats have this status too
+			return true
+		}
+	}
+	for i := range e.areas {
+		if a := &e.areas[i]; a.held+a.booked+a.kept > e.CapacityIn(plan, uint32(i)) {
+			return true
+		}
+	}
+	return false
+}
+
 // ChangeChart moves the event to another chart, which RefuseChart has allowed. Seats and areas keep their numbers: see
 // [seating.Numbers]. A removed seat remains as a blocked seat without a reason or channel, and a removed area with a capacity of
 // 0.

@@ -148,12 +148,17 @@ func (h *BlockHouse) changeChart() error {
 	if err != nil {
 		return err
 	}
-	var want error
-	if len(h.where(func(s *spot) bool { return inArea(s) && s.owner != nil })) > capacity {
-		want = inventory.ErrSeatsUnavailable
-	}
 	key := h.NewKey()
-	if _, done, err := h.expect(want, &boxoffice.ChangeChart{From: h.event().PlanSum(), Chart: chart, Plan: plan, Epoch: key.Hash, Meta: []byte("1"), Key: key}); !done {
+	c := &boxoffice.ChangeChart{From: h.event().PlanSum(), Chart: chart, Plan: plan, Epoch: key.Hash, Meta: []byte("1"), Key: key}
+	c.KeepBlocks = property.OneIn(h.Dice, 2)
+	var want error
+	switch {
+	case len(h.where(func(s *spot) bool { return inArea(s) && s.owner != nil })) > capacity:
+		want = inventory.ErrSeatsUnavailable
+	case c.KeepBlocks && len(h.where(func(s *spot) bool { return inArea(s) && (s.owner != nil || s.off) })) > capacity:
+		want = boxoffice.ErrChartChanged
+	}
+	if _, done, err := h.expect(want, c); !done {
 		return err
 	}
 

@@ -40,6 +40,7 @@ type Move struct {
 // sets the command's key.
 func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_ *boxoffice.ChangeChart, warnings []chart.Problem, err error) {
 	cmd := &boxoffice.ChangeChart{Event: ref.No, IfVersion: ref.Version, From: ref.PlanSum, Override: to.Override && ref.Settings.Guarantees()}
+	cmd.KeepBlocks = !to.Override && m.Replicas.Supports(boxoffice.KeepBlocksVersion)
 	rand.Read(cmd.Epoch[:])
 	done, err := m.lockPlanning(ctx)
 	if err != nil {
@@ -91,7 +92,7 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 		return nil, nil, err
 	}
 
-	// Look again, since blocks may change while the chart is sent.
+	// Look again, since blocks may change while the chart is sent. KeepBlocks covers those that are made after this.
 	effects, err := allowedEffects(ctx, ref, move, to)
 	return cmd, append(effects.all(), m.chargeWarnings(next)...), err
 }

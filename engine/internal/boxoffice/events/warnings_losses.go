@@ -120,7 +120,8 @@ func lostPlaces(v txn.View, next *chart.Index) []blocks {
 	for i := range capacityLeft {
 		area := ev.Area(i)
 		resizedBy := int(area.Capacity) - int(ev.Plan().Areas()[i].Capacity)
-		if next.AreaPlace(uint32(i)) != chart.NoSeat {
+		isClosed := next.Areas()[i].Capacity == 0 && ev.Plan().Areas()[i].Capacity > 0 // as in inventory.Event.CapacityIn
+		if next.AreaPlace(uint32(i)) != chart.NoSeat && !isClosed {
 			capacityLeft[i] = max(next.Areas()[i].Capacity+resizedBy-int(area.Held+area.Booked), 0)
 		}
 	}
