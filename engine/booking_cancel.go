@@ -42,7 +42,7 @@ type CancelRequest struct {
 }
 
 // CancelBooking cancels a booking or some of its tickets: the seats become available again, and their price is refunded.
-// It waits up to 10 s for the provider; PaymentStatus says whether the refund is done. Cancelling a whole booking again
+// It waits up to 10 s for the provider; PaymentStatus says whether the refund is done. Cancelling a booking or a night again
 // is not an error, but it is too late for WriteOff, Keep or KeepAll if the first cancellation had none: the error is then
 // ErrBookingChanged. If the remaining tickets break a ticket rule, Booking.Warnings says so.
 //

@@ -297,3 +297,42 @@ func TestFeeOfARefundedBookingIsRefused(t *testing.T) {
 		wantIs(t, "a fee after the refund", errOf(e.CancelBooking(ctx, keeping)), engine.ErrBookingChanged)
 	}
 }
+
+func TestFeeThatARefundOvertakesIsRefused(t *testing.T) {
+	t.Parallel()
+	n := openInn(t, 1, nil)
+	id := book(t, n.Engine, hold(t, n.Engine, n.ids[0], "101")).BookingID
+	refund := func() { must(n.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id}))(t) }
+	wantIs(t, "the fee", n.CancelOver(t.Context(), engine.CancelRequest{BookingID: id, Keep: new(euros(10_00))}, refund), engine.ErrBookingChanged)
+}
+
+func TestFeeOfARefundedNightIsRefused(t *testing.T) {
+	t.Parallel()
+	n := openInn(t, 4, nil)
+	id := book(t, n.Engine, claim(t, n.Engine, n.stay(0, 3, "101"))).BookingID
+	cancel := func(r engine.CancelRequest, nights ...string) error {
+		n.clock.Advance(time.Second)
+		r.BookingID = id
+		r.EventIDs = nights
+		_, previewErr := n.PreviewCancel(t.Context(), r)
+		_, err := n.CancelBooking(t.Context(), r)
+		n.same("whether the preview fails", previewErr != nil, err != nil)
+		return err
+	}
+	plain := engine.CancelRequest{}
+	fee := engine.CancelRequest{Keep: new(euros(10_00))}
+	all := engine.CancelRequest{KeepAll: true}
+
+	noError(t, cancel(plain, n.ids[3]))
+	wantIs(t, "a fee", cancel(fee, n.ids[3]), engine.ErrBookingChanged)
+	wantIs(t, "all of two nights", cancel(all, n.ids[2], n.ids[3]), engine.ErrBookingChanged)
+	for range 2 { // the open night pays the fee
+		noError(t, cancel(fee, n.ids[2], n.ids[3]))
+	}
+	wantIs(t, "a higher fee", cancel(engine.CancelRequest{Keep: new(euros(20_00))}, n.ids[2]), engine.ErrBookingChanged)
+
+	noError(t, cancel(plain))
+	noError(t, cancel(fee, n.ids[2]))
+	wantIs(t, "another night's fee", cancel(fee, n.ids[1]), engine.ErrBookingChanged)
+	wantIs(t, "an earlier cancellation's fee", cancel(fee), engine.ErrBookingChanged)
+}

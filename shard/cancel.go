@@ -58,8 +58,11 @@ func (c *CancelSeats) Fields(f *fields.Fields) {
 	f.Require(len(c.Seats) <= seating.MaxSeatsPerHold, "the cancellation has too many seats")
 }
 
-// apply cancels a bundle only as a whole. Cancelling a whole booking is idempotent. out.Number is the booking, and out.Checkout
-// is the state of the checkout that refunds the money, or 0.
+// lateKeepVersion is the cluster version from which a cancelled booking rejects CancelSeats.Keep, instead of ignoring it.
+const lateKeepVersion = 20
+
+// apply cancels a bundle only as a whole. Cancelling a whole booking is idempotent, unless it keeps money: the error is then
+// ErrBookingChanged. out.Number is the booking, and out.Checkout is the state of the checkout that refunds the money, or 0.
 func (c *CancelSeats) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {
@@ -81,6 +84,9 @@ func (c *CancelSeats) apply(s *State, now int64, out *Result) {
 	if e.Booking(c.Booking).State == inventory.BookingBooked {
 		s.beginFeed()
 		s.cancelSeats(now, c, left)
+	} else if c.Keep > 0 && s.version >= lateKeepVersion {
+		out.Err = inventory.ErrBookingChanged
+		return
 	}
 
 	e = s.at(c.Event)

@@ -2,7 +2,6 @@ package boxoffice
 
 import (
 	"cmp"
-	"errors"
 	"math"
 	"slices"
 
@@ -14,7 +13,7 @@ import (
 )
 
 // ErrBookingChanged means that a booking has changed since the command was planned.
-var ErrBookingChanged = errors.New("usher: the booking has changed")
+var ErrBookingChanged = inventory.ErrBookingChanged
 
 // Action is what ChangeTickets does.
 type Action uint8

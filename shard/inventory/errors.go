@@ -42,6 +42,7 @@ var (
 	ErrNoPlan              = errors.New("usher: the event has no seating plan")
 	ErrTokenRequired       = errors.New("usher: the fencing token is required")
 	ErrNotOfBooking        = errors.New("usher: a seat does not belong to the booking")
+	ErrBookingChanged      = errors.New("usher: the booking has changed")
 )
 
 type saleOver struct{}

@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
@@ -22,7 +23,7 @@ import (
 func (b *Booking) Cancel(c Cancellation) (Refund, error) {
 	var refund Refund
 	if b.Sale().Cancelled {
-		return refund, b.refuseLateKeep(c)
+		return refund, b.RefuseLateKeep(c)
 	}
 
 	balances := b.balances()
@@ -54,18 +55,33 @@ func (b *Booking) Cancel(c Cancellation) (Refund, error) {
 	return refund, nil
 }
 
-// refuseLateKeep rejects keeping money of a cancelled booking that was refunded in full. If some was kept, c is taken for a retry.
-func (b *Booking) refuseLateKeep(c Cancellation) error {
-	keeps := c.KeepAll || c.Keep != nil && c.Keep.Amount != 0
-	if !keeps {
+// RefuseLateKeep rejects keeping money of a booking that is cancelled, or of these nights, which have ended. If their cancellation
+// has kept what c asks for, c is taken for its retry.
+func (b *Booking) RefuseLateKeep(c Cancellation, nights ...int) error {
+	var kept, refunded int64
+	for _, r := range b.Journal {
+		endedBooking := b.Sale().Cancelled && r.At >= b.Sale().CancelledAt
+		if !endedBooking && !slices.Contains(nights, int(r.Night)) {
+			continue
+		}
+		switch r.Kind {
+		case shard.JournalKept:
+			kept += r.Amount
+		case shard.JournalRefund:
+			refunded += r.Amount
+		}
+	}
+
+	wantsMore := c.Keep != nil && c.Keep.Amount > kept
+	wantsRefund := c.KeepAll && kept == 0 && refunded > 0
+	if !wantsMore && !wantsRefund {
 		return nil
 	}
-	money := b.Statement().Ledger
-	isKept := func(entry ledger.Entry) bool { return entry.Type == ledger.Kept }
-	if money == nil || money.Refunded == 0 || slices.ContainsFunc(money.Entries, isKept) {
-		return nil
+	where := ""
+	if len(nights) > 0 {
+		where = " in " + b.Nights[nights[0]].EventID
 	}
-	return fmt.Errorf("%w and refunded, so nothing can be kept any more. Collect the fee from the buyer", boxoffice.ErrBookingCancelled)
+	return fmt.Errorf("%w%s, so no more of its money can be kept. Collect the fee from the buyer", boxoffice.ErrBookingCancelled, where)
 }
 
 type Cancellation struct {

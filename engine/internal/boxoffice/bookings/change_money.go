@@ -97,6 +97,24 @@ func (r *Change) cancel(nights ...*boxoffice.ChangeTickets) (account.Refund, err
 	return refund, err
 }
 
+// refuseLateKeep checks the money to keep against the chosen nights that have ended, which a cancellation of nights skips.
+func (r *Change) refuseLateKeep(chosen []selected) error {
+	var ended []int
+	for _, night := range chosen {
+		if r.cancelsNights() && night.hasEnded() {
+			ended = append(ended, r.booking.NightOf(night.No))
+		}
+	}
+	late := account.Cancellation{KeepAll: r.KeepAll}
+	switch len(ended) {
+	case 0:
+		return nil
+	case len(chosen): // otherwise the open nights pay the amount
+		late.Keep = r.Keep
+	}
+	return r.booking.RefuseLateKeep(late, ended...)
+}
+
 func (r *Change) refundTickets(plan *PlannedChange) error {
 	refund, err := r.cancel(&plan.ChangeTickets)
 	keptOfRest, _ := refund.KeptOfRest()

@@ -32,6 +32,9 @@ func planNights(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 	if err := r.load(v); err != nil {
 		return nil, err
 	}
+	if err := r.refuseLateKeep(chosen); err != nil {
+		return nil, err
+	}
 
 	cmd := &boxoffice.ChangeNights{Event: v.No, Booking: r.Booking, Key: key}
 	for _, night := range chosen {
