@@ -2,11 +2,13 @@ package engine_test
 
 import (
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
 )
 
 func TestSmallClaimDoesNotWaitForTheLargeOnesOfItsBatch(t *testing.T) {
@@ -38,5 +40,31 @@ func TestSmallClaimDoesNotWaitForTheLargeOnesOfItsBatch(t *testing.T) {
 	answers.Wait()
 	if !timeout.Stop() {
 		t.Error("the small claim was answered only after the large ones")
+	}
+}
+
+func TestClaimThatIsTooLargeForTheLogNamesItsCause(t *testing.T) {
+	t.Parallel()
+	long := strings.Repeat("a", 64)
+	e := start(t, engine.Config{Groups: 1})
+	putChart(t, e, "arena", enginetest.Chart(enginetest.Layout{Seats: 1000, PerRow: 50}))
+	prices := categoryPrices{"seated": euros(100)}
+	event := must(e.CreateEvent(t.Context(), engine.EventSpec{
+		VenueID: "arena", EventDate: "2099-01-01", ChartID: "arena", Prices: prices, TicketTypes: map[string]map[string]engine.Money{long: prices},
+	}))(t).EventID
+	r := engine.HoldRequest{EventID: event, HolderID: "ada"}
+	seats := must(e.SeatMap(t.Context(), event, 0))(t).Chart
+	for seat := range uint32(seats.Len()) {
+		r.SeatIDs = append(r.SeatIDs, seats.ID(seat))
+		r.Tickets = append(r.Tickets, engine.TicketRequest{Type: long, SeatID: seats.ID(seat)})
+	}
+
+	wantInvalid(t, "a claim", errOf(e.Hold(t.Context(), r)), "request")
+	inBatch := make(chan error)
+	go e.HoldAsync(t.Context(), []engine.HoldRequest{r}, func(_ int, res engine.HoldResult) { inBatch <- res.Err })
+	wantInvalid(t, "a claim in a batch", <-inBatch, "request")
+
+	for from := 0; from < 1000; from += 500 {
+		book(t, e, claim(t, e, engine.HoldRequest{EventID: event, SeatIDs: r.SeatIDs[from : from+500], Tickets: r.Tickets[from : from+500]}))
 	}
 }

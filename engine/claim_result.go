@@ -5,10 +5,12 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -194,8 +196,14 @@ func (c *claim) replayOr(ctx context.Context, cause error, h *Hold) error {
 	return c.replay(ctx, &res, h)
 }
 
+// errClaimTooLarge takes hundreds of seats that each name a ticket type, or dozens of nights that each waive many fees.
+var errClaimTooLarge = input.Invalid("request", "names too many ticket types or waived fees for one entry of the log: claim fewer seats or nights at a time")
+
 // rejection returns nil for a grant.
 func (c *claim) rejection(group int, res *shard.Result) error {
+	if res.Err == command.ErrTooLarge {
+		return errClaimTooLarge
+	}
 	part := c.partOf(group, res.Event)
 	if res.Err == ErrNotOnSale && c.pkg != nil && c.pkg.IsSpan() {
 		return notOnSaleYet(part.ref)
