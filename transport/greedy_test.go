@@ -102,9 +102,11 @@ type greedy struct {
 	made               int      // counts keys, mailboxes and honest buyers
 
 	holds, tickets, entries, bookings []owned
-	toStranger                        int            // messages that the greedy network has caused
-	accepted, refused                 map[string]int // by call; refused counts only network_limit
-	mostSeen                          map[string]int // held places, by event
+	toStranger                        int             // messages that the greedy network has caused
+	notices                           int             // further ones, which countMail leaves out
+	mailedTickets                     map[string]bool // the bookings whose last message to the stranger has tickets
+	accepted, refused                 map[string]int  // by call; refused counts only network_limit
+	mostSeen                          map[string]int  // held places, by event
 }
 
 // owned is something of a guest of the greedy network.
@@ -127,6 +129,7 @@ const greedyPrices = `,"prices":{"gold":{"amount":5000,"currency":"EUR"},"grey":
 func newGreedy(t *testing.T, seed uint64) *greedy {
 	h := newGuestServer(t, greedyHouse, withoutRateLimits)
 	g := &greedy{guestServer: h, rng: rand.New(rand.NewPCG(seed, 94)), accepted: map[string]int{}, refused: map[string]int{}, mostSeen: map[string]int{}}
+	g.mailedTickets = map[string]bool{}
 	g.subnets = []string{"203.0.113.7", "::ffff:203.0.113.7"}
 	if seed%2 == 0 {
 		g.subnets = []string{"2001:db8:0:100::1", "2001:db8:0:ffff:ffff::2"}
@@ -242,9 +245,23 @@ func (g *greedy) takeMail() {
 	enginetest.Drain(g.T, g.engine)
 	for _, m := range g.box.Take() {
 		if mail.Mailbox(m.To) == stranger {
-			g.toStranger++
+			g.countMail(m)
 		}
 	}
+}
+
+// countMail leaves out one notice for each message with tickets: the one that says that they are outdated, which no limit may defer.
+func (g *greedy) countMail(m *mail.Message) {
+	isNotice := m.LinkOnly || m.Kind == mail.OrderCancelled
+	switch {
+	case isNotice && g.mailedTickets[m.Orders[0].BookingID]:
+		delete(g.mailedTickets, m.Orders[0].BookingID)
+		g.notices++
+		return
+	case !isNotice && (m.Kind == mail.Tickets || m.Kind == mail.OrderChanged):
+		g.mailedTickets[m.Orders[0].BookingID] = true
+	}
+	g.toStranger++
 }
 
 // keep remembers what a response has created.
@@ -452,7 +469,7 @@ func (g *greedy) checkReach(calls []string) {
 			g.Errorf("the network has never held more than %d places of %s", most, event)
 		}
 	}
-	if g.toStranger < mostMail {
+	if g.toStranger+g.notices < mostMail {
 		g.Errorf("the stranger has got only %d messages", g.toStranger)
 	}
 }

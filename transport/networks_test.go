@@ -262,6 +262,39 @@ func TestMailOfANetworkIsCountedForADay(t *testing.T) {
 	h.askCode(testEventID, stranger, atCampus).is(202)
 }
 
+func TestFreeTicketsAreWithdrawnPastTheMailLimit(t *testing.T) {
+	h := newGuestServer(t, withoutRateLimits, func(s *setup) { s.engine.MailLimits.PerRecipient = 2 })
+	event := h.night("hall", 1, withGuests)
+	sell := func(seat string) string {
+		auth := h.guest(event, "", atCampus).auth()
+		held := h.post("/v1/reservations", fmt.Sprintf(`{"event_id":%q,"seat_ids":[%q]}`, event, seat), auth, atCampus).is(201)
+		return h.post("/v1/bookings", annPays(held.str("hold_id")), auth, atCampus).is(201).location()
+	}
+	moved := sell("s0")
+	h.mailed()
+	cancelled := sell("s1")
+	h.mailed()
+
+	h.post(moved+"/move", `{"seats":{"s0":"s2"}}`, h.admin).is(200)
+	if m := h.mailed(); m.Kind != mail.OrderChanged || !m.LinkOnly {
+		t.Errorf("a move has caused %+v", m)
+	}
+	h.post(cancelled+"/cancel", `{}`, h.admin).is(200)
+	if m := h.mailed(); m.Kind != mail.OrderCancelled {
+		t.Errorf("a cancellation has caused %+v", m)
+	}
+
+	// No message shows tickets of these bookings as current, so the limit applies.
+	h.post(moved+"/move", `{"seats":{"s2":"s3"}}`, h.admin).is(200)
+	enginetest.Drain(t, h.engine)
+	h.post(moved+"/cancel", `{}`, h.admin).is(200)
+	h.post(sell("s4")+"/cancel", `{}`, h.admin).is(200)
+	enginetest.Drain(t, h.engine)
+	if sent := h.box.Take(); len(sent) > 0 {
+		t.Errorf("%d further messages were sent", len(sent))
+	}
+}
+
 func TestWaitingListGoesOnWhenANetworkHasPaid(t *testing.T) {
 	h := newGuestServer(t)
 	all := h.claim(testEventID, "sue", `"best":{"quantity":20,"adjacent":false}`, h.admin).is(201)

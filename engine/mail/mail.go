@@ -77,8 +77,8 @@ type Message struct {
 	// ZoneCorrected, for the kind Tickets, means that the tickets are sent again because staff have corrected an event's time
 	// zone. The event's local date and time have not changed.
 	ZoneCorrected bool
-	// LinkOnly, for the kind OrderChanged, means that the order has changed so often that further messages about it are deferred for up to
-	// a day. This message must show the order's Link and none of its tickets, which the next change may end.
+	// LinkOnly, for the kind OrderChanged, means that the order has caused so much mail that further messages about it are deferred for
+	// up to a day. This message must show the order's Link and none of its tickets, which the next change may end.
 	LinkOnly bool
 
 	// The remaining fields are for offers from the waiting list, admissions, renewals, and codes or links to sign in.

@@ -79,6 +79,7 @@ tags:
     |---|---|
     | A confirmation code, the links to orders, or a sign-in link for staff | The request gets 429 [`network_limit`](/docs/api/errors#network_limit) |
     | A guest's offer or turn, or a message about a guest's free booking | The message is `deferred`, with the code 450 |
+    | The first change or cancellation after a message with a free booking's tickets | The message is sent, with the link in place of tickets. So each message with tickets can cause one more |
 
 paths:
   /v1/mail:

@@ -30,16 +30,29 @@ func (s *Service) CountRequest(ctx context.Context, from netip.Addr, to string) 
 
 const smtpTryLater = 450
 
+var errNetworkLimit = &mail.RejectedError{Code: smtpTryLater, Reason: "Usher defers it, because its buyer's network has caused too much mail today"}
+
 // sendCounted counts a message against a guest's network, and sends it. Past a limit the message is deferred, so a real buyer
 // gets it late and does not lose it.
 func (s *Service) sendCounted(ctx context.Context, m *mail.Message, by network.Mark) error {
 	err := s.count(ctx, by.Network(), m.To, m.ID)
 	if errors.Is(err, network.ErrMail) {
-		return &mail.RejectedError{Code: smtpTryLater, Reason: "Usher defers it, because its buyer's network has caused too much mail today"}
+		return errNetworkLimit
 	}
 	if err != nil {
 		return err
 	}
+	return s.send(ctx, m)
+}
+
+// sendAbout is sendCounted for a booking. Past a limit, a buyer whose last message shows outdated tickets gets one more, which has none:
+// sendAbout then sets m.LinkOnly. So a network causes at most one such notice for each message with tickets.
+func (s *Service) sendAbout(ctx context.Context, b *booking, m *mail.Message) error {
+	err := s.sendCounted(ctx, m, b.causedBy(m.Kind))
+	if err != errNetworkLimit || !b.wasToldOutdatedTickets() {
+		return err
+	}
+	m.LinkOnly = m.Kind == mail.OrderChanged
 	return s.send(ctx, m)
 }
 

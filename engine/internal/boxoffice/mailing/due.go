@@ -266,6 +266,13 @@ func (b *booking) wasReferredToLink() bool {
 	return false
 }
 
+// wasToldOutdatedTickets reports whether the last message to the buyer's address presents tickets as current that have changed since.
+func (b *booking) wasToldOutdatedTickets() bool {
+	told, _ := b.log.Told()
+	showedTickets := told.Tickets != 0 && told.Address == b.content.Address && !b.wasReferredToLink()
+	return showedTickets && b.hasTicketNews() && told.Tickets != b.content.Tickets
+}
+
 // isFromStaff reports whether staff have asked for the message, or have reissued tickets since the last one. No limit may defer
 // it then: a reissue ends the last message's link, the buyer's only other way to the new tickets.
 func (b *booking) isFromStaff() bool {

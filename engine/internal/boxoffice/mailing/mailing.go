@@ -138,10 +138,6 @@ func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, entry *webh
 	m := &mail.Message{ID: b.messageID(), Kind: kind, To: b.stored.Email, Name: b.stored.BuyerName, Language: b.stored.Language, Orders: []mail.Order{b.order}}
 	m.ZoneCorrected = kind == mail.Tickets && b.onlyZoneChanged()
 	m.LinkOnly = kind == mail.OrderChanged && b.floods(s.Catalog.Replicas.Reader(entry.Group).Now())
-	logAs := kind
-	if m.LinkOnly {
-		logAs = linkOnly
-	}
 	m.Orders[0].Link, err = s.Link(ctx, b.order.BookingID, b.linkSubject())
 	if err != nil {
 		return nil, err
@@ -155,7 +151,11 @@ func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, entry *webh
 		if m.LinkOnly && b.wasReferredToLink() {
 			return &mail.RejectedError{Code: smtpTryLater, Reason: "Usher defers it, because its booking has changed too often today"}
 		}
-		err := s.sendCounted(ctx, m, b.causedBy(kind))
+		err := s.sendAbout(ctx, b, m)
+		logAs := kind
+		if m.LinkOnly {
+			logAs = linkOnly
+		}
 		if rejected, ok := errors.AsType[*mail.RejectedError](err); ok {
 			_ = s.note(ctx, b, logAs, max(rejected.Code, 1)) // the dead letter records the rejection too
 		} else if err == nil {
