@@ -34,6 +34,7 @@ var suites = []suite{
 	{"venues", "model/boxoffice", "VenuesFromSeeds", 200, 20},
 	{"blocks", "model/boxoffice", "BlocksFromSeeds", 400, 20},
 	{"caps", "model/boxoffice", "CapsFromSeeds", 200, 10},
+	{"groups", "model/boxoffice", "ImportsFromSeeds|RelayFromSeeds", 100, 10},
 	{"tour", "model/boxoffice", "TourFromSeeds", 200, 10},
 	{"stock", "model/boxoffice", "StockFromSeeds", 200, 10},
 	{"guarantee", "model/boxoffice", "GuaranteeFromSeeds", 200, 10},

@@ -14,6 +14,8 @@
 //   - [GuaranteeHouse]: without an override, the free places always cover a room's promises.
 //   - [NetworkHouse]: no promise is refused, no network exceeds its share, and nobody waits without a reason.
 //   - [StockHouse]: an item's units add up to its deliveries less its write-offs.
+//   - [ImportHouse]: an order is reserved by one attempt at a time, and follows that attempt's first decision.
+//   - [RelayHouse]: a change of a bundle in one group reaches the feed of the other.
 //   - [Rush]: a waiting room added during a sale reaches all its nights or none.
 //   - [Venues]: the ownership, quotas and deletion of charts, drafts and series.
 package boxoffice
