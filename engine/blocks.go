@@ -30,7 +30,7 @@ type BlockRequest struct {
 	// for everyone. 1–64 of A-Z a-z 0-9 . _ -
 	Channel        string
 	ChannelKey     string // 8–128 printable ASCII characters; empty: the channel exists, and keeps its key
-	IdempotencyKey string // required for a stock
+	IdempotencyKey string // required with Areas
 
 	// Areas are standing places, which are taken from those on general sale. With Unblock, up to this many go back on sale: places
 	// of Channel or, if that is empty, blocked places. Those with the same Reason and Until go first.
@@ -59,9 +59,6 @@ func (eng *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, erro
 	if err = cmp.Or(err, r.check()); err != nil {
 		return BlockResult{}, err
 	}
-	if ref.Settings.IsStock() && r.IdempotencyKey == "" {
-		return BlockResult{}, errNeedsKey()
-	}
 	return commit(ctx, txn.Op[BlockResult]{
 		Event: ref, Key: idempotencyKey(ctx, "block", r.IdempotencyKey), Fields: r.fields(),
 		// A retry with Areas would take further places, and one with Until might come after that time.
@@ -70,7 +67,8 @@ func (eng *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, erro
 			if err := checkBlockKey(ctx, ref, &r); err != nil {
 				return nil, err
 			}
-			return blockCommand(&r, ref, key)
+			cmd, err := blockCommand(&r, ref, key)
+			return cmd, cmp.Or(err, r.checkIdempotencyKey())
 		},
 		Rejected: func(ref *catalog.Event, res *shard.Result) error { return blockRejected(&r, ref, res) },
 		Result: func(res *shard.Result) BlockResult {
@@ -85,6 +83,14 @@ func (eng *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, erro
 
 func (r *BlockRequest) check() error {
 	return cmp.Or(input.CheckPrintable("reason", r.Reason, inventory.MaxReasonLen), r.checkChannel())
+}
+
+// checkIdempotencyKey requires a key with places, which have no identity: a retry would block or free more of them.
+func (r *BlockRequest) checkIdempotencyKey() error {
+	if len(r.Areas) > 0 && r.IdempotencyKey == "" {
+		return errNeedsKey()
+	}
+	return nil
 }
 
 func (r *BlockRequest) checkChannel() error {

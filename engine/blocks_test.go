@@ -22,9 +22,9 @@ func TestBlocksEndAfterARestartAndARestore(t *testing.T) {
 	cfg := engine.Config{Dir: t.TempDir(), Groups: 1, Clock: clock}
 	e, ids := openHouse(t, cfg, engine.EventSpec{})
 	until := clock.Now().Add(time.Hour).Format(time.RFC3339)
-	must(e.Block(ctx, engine.BlockRequest{EventID: ids[0], SeatIDs: []string{"A-1"}, Areas: inPit(5), Until: until}))(t)
+	must(e.Block(ctx, engine.BlockRequest{EventID: ids[0], SeatIDs: []string{"A-1"}, Areas: inPit(5), Until: until, IdempotencyKey: newKey()}))(t)
 	noError(t, enginetest.Snapshot(e))
-	must(e.Block(ctx, engine.BlockRequest{EventID: ids[0], Areas: inPit(3), Until: until, Channel: "fans", ChannelKey: "open sesame"}))(t)
+	must(e.Block(ctx, engine.BlockRequest{EventID: ids[0], Areas: inPit(3), Until: until, Channel: "fans", ChannelKey: "open sesame", IdempotencyKey: newKey()}))(t)
 	var backup bytes.Buffer
 	noError(t, e.Backup(ctx, &backup))
 	wantBlocked := func(what string, e *engine.Engine, seats, places int) {
@@ -53,7 +53,7 @@ func TestChannelsOfATokenOpenPlaces(t *testing.T) {
 	t.Parallel()
 	e, ids := openHouse(t, engine.Config{}, engine.EventSpec{})
 	must(e.Block(t.Context(), engine.BlockRequest{EventID: ids[0], SeatIDs: []string{"A-1"}, Channel: "press", ChannelKey: "extra extra"}))(t)
-	must(e.Block(t.Context(), engine.BlockRequest{EventID: ids[0], Areas: inPit(20), Channel: "fans", ChannelKey: "open sesame"}))(t)
+	must(e.Block(t.Context(), engine.BlockRequest{EventID: ids[0], Areas: inPit(20), Channel: "fans", ChannelKey: "open sesame", IdempotencyKey: newKey()}))(t)
 	_ = refused(t, e, engine.HoldRequest{EventID: ids[0], Areas: inPit(1), Channels: []string{"press"}}, engine.ErrSeatsUnavailable)
 	claim(t, e, engine.HoldRequest{EventID: ids[0], Areas: inPit(2), Channels: []string{"press", "fans"}})
 	claim(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-2"}, Channels: []string{""}}) // no channel has this name
@@ -78,10 +78,10 @@ func TestBlockedPlacesAreNotResold(t *testing.T) {
 	}
 	enginetest.Drain(t, e)
 	must(e.GiveBack(ctx, engine.ResaleRequest{BookingID: seller.BookingID, Areas: inPit(5), IdempotencyKey: newKey()}))(t)
-	must(e.Block(ctx, engine.BlockRequest{EventID: ids[0], Areas: inPit(3)}))(t)
+	must(e.Block(ctx, engine.BlockRequest{EventID: ids[0], Areas: inPit(3), IdempotencyKey: newKey()}))(t)
 	buy(2)
 	wantResold(2)
-	must(e.Block(ctx, engine.BlockRequest{EventID: ids[0], Areas: inPit(3), Unblock: true}))(t)
+	must(e.Block(ctx, engine.BlockRequest{EventID: ids[0], Areas: inPit(3), Unblock: true, IdempotencyKey: newKey()}))(t)
 	buy(3)
 	wantResold(5)
 }

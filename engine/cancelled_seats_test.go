@@ -16,7 +16,7 @@ func TestCancelledEventHasNothingAvailable(t *testing.T) {
 	ctx := t.Context()
 	id := n.ids[0]
 	beds := []engine.AreaRequest{{AreaID: "dorm", Quantity: 1}}
-	must(n.Block(ctx, engine.BlockRequest{EventID: id, SeatIDs: []string{"103"}, Areas: beds, Channel: "agency", ChannelKey: "the agency's key"}))(t)
+	must(n.Block(ctx, engine.BlockRequest{EventID: id, SeatIDs: []string{"103"}, Areas: beds, Channel: "agency", ChannelKey: "the agency's key", IdempotencyKey: newKey()}))(t)
 	must(n.PutPackage(ctx, engine.PackageChange{EventID: id, Name: "both", EventIDs: n.ids, Prices: categoryPrices{"double": euros(1)}}))(t)
 	book(t, n.Engine, hold(t, n.Engine, id, "101"))
 	must(n.CancelEvent(ctx, engine.EventCancellation{EventID: id, Reason: "flood"}))(t)

@@ -31,7 +31,7 @@ func TestSeatsOffSaleStaySoWhenOnlyTheirIDsChange(t *testing.T) {
 		VenueID: "hall", ChartID: "hall", EventDate: "2099-05-01", Prices: map[string]engine.Money{"all": euros(1000)},
 		Channels: map[string]engine.Channel{"press": {Key: "the-key-of-the-press", SeatIDs: []string{"old-2"}}},
 	}))(t).EventID
-	must(e.Block(ctx, engine.BlockRequest{EventID: source, SeatIDs: []string{"old-1"}, Areas: []engine.AreaRequest{{AreaID: "old-pit", Quantity: 5}}}))(t)
+	must(e.Block(ctx, engine.BlockRequest{EventID: source, SeatIDs: []string{"old-1"}, Areas: []engine.AreaRequest{{AreaID: "old-pit", Quantity: 5}}, IdempotencyKey: newKey()}))(t)
 	putChart(t, e, "hall", hallWithIDs("new-"))
 
 	copied := must(e.CopyEvent(ctx, engine.EventCopy{EventChange: engine.EventChange{EventID: source, Change: func(s *engine.EventSpec) error {

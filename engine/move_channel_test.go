@@ -23,7 +23,7 @@ func withChannels(t *testing.T, change func(*engine.EventSpec)) (*engine.Engine,
 		}
 	}).EventID
 	for _, channel := range []string{"fans", "sponsors"} {
-		must(e.Block(t.Context(), engine.BlockRequest{EventID: id, Channel: channel, Areas: pit(2)}))(t)
+		must(e.Block(t.Context(), engine.BlockRequest{EventID: id, Channel: channel, Areas: pit(2), IdempotencyKey: newKey()}))(t)
 	}
 	return e, id
 }

@@ -44,7 +44,7 @@ func TestLowestPriceIsOfAFreePlace(t *testing.T) {
 	if stalls := must(h.e.Rooms().Progress(ctx, night))(t).Nights[0].Stock.Categories[0]; stalls.Price != 5000 || stalls.MaxPrice != 6000 {
 		t.Errorf("the waiting room has %+v", stalls)
 	}
-	must(h.e.Block(ctx, engine.BlockRequest{EventID: night, SeatIDs: rowA(5), Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 20}}}))(t)
+	must(h.e.Block(ctx, engine.BlockRequest{EventID: night, SeatIDs: rowA(5), Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 20}}, IdempotencyKey: newKey()}))(t)
 	want("with only a more expensive seat left", 6000)
 }
 
@@ -87,6 +87,6 @@ func TestPackageMarksOffersThatNobodyCanGet(t *testing.T) {
 
 	must(r.Block(ctx, engine.BlockRequest{EventID: r.ids[0], SeatIDs: rowA(2)}))(t)
 	want("with only standing places", "[::false child:ended:false]")
-	must(r.Block(ctx, engine.BlockRequest{EventID: r.ids[1], Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 20}}}))(t)
+	must(r.Block(ctx, engine.BlockRequest{EventID: r.ids[1], Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 20}}, IdempotencyKey: newKey()}))(t)
 	want("when each night has other places left", "[::true child:ended:true]")
 }

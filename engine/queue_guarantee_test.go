@@ -29,7 +29,7 @@ func guaranteeFour(e *engine.EventSpec) {
 func newGuaranteedSale(t *testing.T, change ...func(*engine.EventSpec)) *guaranteedSale {
 	s := &guaranteedSale{limitedSale: newLimitedSale(t), tickets: map[string]string{}}
 	s.id = enginetest.Hall(t, s.Engine, slices.Insert(change, 0, guaranteeFour)...)
-	must(s.Block(t.Context(), engine.BlockRequest{EventID: s.id, SeatIDs: seatIDs(3, 10)[10:], Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 100}}}))(t)
+	must(s.Block(t.Context(), engine.BlockRequest{EventID: s.id, SeatIDs: seatIDs(3, 10)[10:], Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 100}}, IdempotencyKey: newKey()}))(t)
 	return s
 }
 
@@ -181,7 +181,7 @@ func TestGuaranteeNeedsAnOverride(t *testing.T) {
 func TestGuaranteeAllowsFreeMoves(t *testing.T) {
 	t.Parallel()
 	s := newGuaranteedSale(t, func(e *engine.EventSpec) { e.Prices["standing"] = euros(9000) })
-	must(s.Block(t.Context(), engine.BlockRequest{EventID: s.id, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}, Unblock: true}))(t)
+	must(s.Block(t.Context(), engine.BlockRequest{EventID: s.id, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}, Unblock: true, IdempotencyKey: newKey()}))(t)
 	b := s.sell(counterClaim(s.id, "zed", "A-1", "A-2", "A-3"))
 	s.queue("ada", "bob")
 	must(s.MoveBooking(t.Context(), engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-1": "A-9"}}))(t)

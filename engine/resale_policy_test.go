@@ -64,7 +64,7 @@ func TestResaleOnlyWhenSoldOut(t *testing.T) {
 	cancel := func(b engine.Booking, areas []engine.AreaRequest) {
 		must(c.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, Areas: areas, IdempotencyKey: newKey()}))(t)
 	}
-	block(engine.BlockRequest{SeatIDs: strings.Fields("B-1 B-2 B-3 B-4 B-5 B-6 B-7 B-8 B-9 B-10 C-3 C-4 C-5 C-6 C-7 C-8 C-9 C-10"), Areas: inPit(90)})
+	block(engine.BlockRequest{SeatIDs: strings.Fields("B-1 B-2 B-3 B-4 B-5 B-6 B-7 B-8 B-9 B-10 C-3 C-4 C-5 C-6 C-7 C-8 C-9 C-10"), Areas: inPit(90), IdempotencyKey: newKey()})
 	b := c.sellSeats(strings.Fields("A-1 A-2 A-3 A-4 A-5 A-6 A-7 A-8 A-9 A-10")...)
 	other := c.sellSeats("C-2")
 	c.wantResale("places are left", b, "A-1", true)

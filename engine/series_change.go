@@ -176,6 +176,9 @@ func (r *SeriesChange) check() (eventID string, codes int, err error) {
 	if b := r.Block; b != nil {
 		ids = append(ids, b.EventID)
 		err = b.check()
+		if err == nil && !r.DryRun {
+			err = b.checkIdempotencyKey()
+		}
 	}
 	if v := r.AddVouchers; v != nil {
 		ids = append(ids, v.EventID)

@@ -336,3 +336,14 @@ func TestFeeOfARefundedNightIsRefused(t *testing.T) {
 	wantIs(t, "another night's fee", cancel(fee, n.ids[1]), engine.ErrBookingChanged)
 	wantIs(t, "an earlier cancellation's fee", cancel(fee), engine.ErrBookingChanged)
 }
+
+func TestBlockOfPlacesNeedsAKey(t *testing.T) {
+	t.Parallel()
+	n := openInn(t, 2, nil)
+	for _, unblock := range []bool{false, true} {
+		r := engine.BlockRequest{EventID: n.ids[0], Areas: engine.Counts{"dorm": 1}.Areas(), Unblock: unblock}
+		wantInvalid(t, "one night", errOf(n.Block(t.Context(), r)), "Idempotency-Key")
+		wantInvalid(t, "a series", errOf(n.ChangeSeries(t.Context(), engine.SeriesChange{Block: &r})), "Idempotency-Key")
+		must(n.ChangeSeries(t.Context(), engine.SeriesChange{Block: &r, DryRun: true}))(t)
+	}
+}

@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"crypto/rand"
 	"fmt"
 	"testing"
 	"time"
@@ -57,6 +58,8 @@ func TestSeatLeadsToItsBooking(t *testing.T) {
 	h.get("/v1/bookings?holder_id=ada&seat_id=s0").invalid("seat_id")
 }
 
+func freshKey() string { return "Idempotency-Key: " + rand.Text() }
+
 func TestPlacesAreBlockedAndReleased(t *testing.T) {
 	h := newServer(t, withAreas)
 	const hill = `"areas":[{"area_id":"hill","quantity":%d}]`
@@ -67,15 +70,16 @@ func TestPlacesAreBlockedAndReleased(t *testing.T) {
 		act("block", 12, `,"seat_ids":["s0"],"reason":"guests"`, "Idempotency-Key: a").is(200).field("changed", 13)
 	}
 	act("block", 11, `,"seat_ids":["s0"],"reason":"guests"`, "Idempotency-Key: a").fails(422, "idempotency_mismatch")
-	act("block", 5, "").is(200)
-	act("block", 4, `,"seat_ids":["s1"]`).fails(409, "seats_unavailable").field("areas.0.left", 3)
+	act("block", 5, "").fails(400, "bad_request").field("field", "Idempotency-Key")
+	act("block", 5, "", freshKey()).is(200)
+	act("block", 4, `,"seat_ids":["s1"]`, freshKey()).fails(409, "seats_unavailable").field("areas.0.left", 3)
 	for _, path := range []string{testEvent, testSeats} {
 		h.get(path).is(200).fields(fields{"areas.1.free": 3, "areas.1.blocked": 17, "areas.0.blocked": nil})
 	}
 	h.get(testEvent).field("seats.blocked", 1)
 	h.claim(testEventID, "ada", fmt.Sprintf(hill, 4)).fails(409, "seats_unavailable")
 
-	act("unblock", 2, `,"reason":"guests"`).is(200).field("changed", 2)
+	act("unblock", 2, `,"reason":"guests"`, freshKey()).is(200).field("changed", 2)
 	h.get(testEvent+"/blocks").is(200).count("items", 2).count("items.1.seat_ids", 0).fields(fields{
 		"items.0.seat_ids": "[s0]", "items.0.areas.0.area_id": "hill", "items.0.areas.0.quantity": 10, "items.0.areas.0.taken": 0, "items.1.areas.0.quantity": 5,
 	})
@@ -97,8 +101,8 @@ func TestPlacesAreBlockedAndReleased(t *testing.T) {
 
 func TestPlacesOfAChannelHaveItsPrices(t *testing.T) {
 	h := newServer(t, withAreas)
-	h.post(testSeats, `{"action":"allot","areas":[{"area_id":"pit","quantity":2}],"channel":"fans","channel_key":"open sesame"}`).is(200)
-	h.post(testSeats, `{"action":"allot","areas":[{"area_id":"pit","quantity":1}],"channel":"press","channel_key":"extra extra"}`).is(200)
+	h.post(testSeats, `{"action":"allot","areas":[{"area_id":"pit","quantity":2}],"channel":"fans","channel_key":"open sesame"}`, freshKey()).is(200)
+	h.post(testSeats, `{"action":"allot","areas":[{"area_id":"pit","quantity":1}],"channel":"press","channel_key":"extra extra"}`, freshKey()).is(200)
 	h.patch(testEvent, `{"channel_prices":{"fans":{"prices":{"gold":{"amount":1000,"currency":"EUR"}}}}}`).is(200)
 	const three = `"areas":[{"area_id":"pit","quantity":3}],"channel_key":"open sesame"`
 	h.post("/v1/quotes", `{"event_id":"`+testEventID+`",`+three+`}`).is(200).field("amount.amount", 7000)
@@ -113,7 +117,7 @@ func TestPlacesOfAChannelHaveItsPrices(t *testing.T) {
 
 	h.post(testSeats, `{"action":"allot","seat_ids":["s0"],"channel":"fans"}`).is(200) // it keeps its key
 	h.claim(testEventID, "ada", `"seat_ids":["s0"],"channel_key":"open sesame"`).is(201)
-	h.post(testSeats, `{"action":"unblock","areas":[{"area_id":"pit","quantity":9}],"channel":"fans"}`).is(200).field("changed", 2)
+	h.post(testSeats, `{"action":"unblock","areas":[{"area_id":"pit","quantity":9}],"channel":"fans"}`, freshKey()).is(200).field("changed", 2)
 }
 
 func TestBlocksEndByThemselves(t *testing.T) {

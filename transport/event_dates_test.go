@@ -15,7 +15,7 @@ func TestNewStartNamesTheEndsThatStay(t *testing.T) {
 			h.post(studioEvent+"/vouchers", `{"items":[{"code":"LISTED","percent":10,"valid_until":"2099-05-10 17:30"}]}`).is(200)
 			h.post(studioEvent+"/seats", `{"action":"block","seat_ids":["old-1","old-2"],"reason":"House"`+until).is(200)
 			h.post(studioEvent+"/seats", `{"action":"block","seat_ids":["old-3"]}`).is(200)
-			h.post(studioEvent+"/seats", `{"action":"allot","areas":[{"area_id":"pit","quantity":4}],"channel":"press","channel_key":"press passes"`+until).is(200)
+			h.post(studioEvent+"/seats", `{"action":"allot","areas":[{"area_id":"pit","quantity":4}],"channel":"press","channel_key":"press passes"`+until, freshKey()).is(200)
 			h.patch(studioEvent, `{"name":"Hamlet","timezone":"Europe/Paris"}`).is(200).warns("warnings")
 			when := "|" + c.distance + "|" + c.suggested
 			h.patch(studioEvent, c.patch).is(200).

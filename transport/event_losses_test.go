@@ -61,8 +61,8 @@ func TestChartMoveLosesNothingWithoutAnOverride(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := openStudio(t, `,"seat_prices":{"old-3":`+tenEuros+`},"ticket_types":{"child":{"Front":`+tenEuros+`}},"channel_prices":{"press":{"prices":{"Front":`+tenEuros+`}}}`)
-			h.post(studioEvent+"/seats", `{"action":"block","seat_ids":["old-1"],"areas":[{"area_id":"pit","quantity":3}],"reason":"Camera"}`).is(200)
-			h.post(studioEvent+"/seats", `{"action":"allot","seat_ids":["old-2"],"areas":[{"area_id":"pit","quantity":4}],"channel":"press","channel_key":"press passes"}`).is(200)
+			h.post(studioEvent+"/seats", `{"action":"block","seat_ids":["old-1"],"areas":[{"area_id":"pit","quantity":3}],"reason":"Camera"}`, freshKey()).is(200)
+			h.post(studioEvent+"/seats", `{"action":"allot","seat_ids":["old-2"],"areas":[{"area_id":"pit","quantity":4}],"channel":"press","channel_key":"press passes"}`, freshKey()).is(200)
 			if c.edits[0] == "Front" {
 				h.post(studioEvent+"/waitlist", `{"holder_id":"ada","quantity":2,"category":"Front"}`).is(201)
 			}

@@ -22,7 +22,7 @@ func TestAPatchMergesAPresale(t *testing.T) {
 	club(`{"presale":{"from":null}}`).invalid("channels.club.presale.from")
 	club(`{"presale":{"until":null,"all_seats":false}}`).is(200).part("presales").part("club").members("from")
 	club(`{"presale":null}`).is(200).lacks("presale")
-	h.post(event+"/seats", `{"action":"allot","channel":"club","areas":[{"area_id":"hill","quantity":3}]}`).is(200)
+	h.post(event+"/seats", `{"action":"allot","channel":"club","areas":[{"area_id":"hill","quantity":3}]}`, freshKey()).is(200)
 	h.post(event+"/channel", clubKey).is(200).fields(fields{"presale": nil, "seat_ids": "[s1 s2]", "areas": "[map[area_id:hill quantity:3]]"})
 }
 

@@ -83,7 +83,7 @@ func TestSeriesPreviewAgreesWithTheChange(t *testing.T) {
 		}
 		preview := func() reply { return h.call(method, runPath+c.route+"?dry_run=true", c.body) }
 		preview().nightsAre(c.preview).has(c.shows).lacks("sesame").sameAs(preview())
-		h.call(method, runPath+c.route, c.body).nightsAre(c.result).field("rejected", 3-strings.Count(c.result, "applied"))
+		h.call(method, runPath+c.route, c.body, freshKey()).nightsAre(c.result).field("rejected", 3-strings.Count(c.result, "applied"))
 	}
 	h.post(runPath+"/vouchers?percent=5", "code,remark\nFRIENDS,new\n", "Content-Type: text/csv").is(200).present("warnings")
 	h.get("/v1/audit").is(200).has("/series/seats").lacks("dry_run")
@@ -176,7 +176,7 @@ func TestCalendarShowsWhatThePublicCanBuy(t *testing.T) {
 		"ticket_types":{"crew":{"gold":{"amount":0,"currency":"EUR"}}},"reserved_types":{"crew":{}},"ticket_type_info":{"crew":{"preselect":true}}}`).field("rejected", 0)
 	h.patch(runNightPath(29), `{"onsale_at":"2079-01-01 10:00"}`).is(200)
 	h.post(runPath+"/seats?from=2080-03-30", `{"action":"allot","channel":"club","channel_key":"open sesame",
-		"seat_ids":["s1","s3","s5","s7","s9","s11","s13","s15","s17","s19"],"areas":[{"area_id":"hill","quantity":20}]}`).field("rejected", 0)
+		"seat_ids":["s1","s3","s5","s7","s9","s11","s13","s15","s17","s19"],"areas":[{"area_id":"hill","quantity":20}]}`, freshKey()).field("rejected", 0)
 	h.claim(runNight(31), "ann", `"seat_ids":["s0","s2","s4","s6","s8","s10","s12","s14","s16","s18"],"areas":[{"area_id":"pit","quantity":100}]`).is(201)
 	first := h.get(runPath + "?limit=2").nightsAre("upcoming on_sale").fields(fields{
 		"items.0.price.amount": 1150, "items.1.price.amount": 3150, "items.1.plus_tax": true, "items.1.left": 110, "items.1.capacity": 140,
@@ -192,7 +192,7 @@ func TestCopyHasBlocksAndVouchers(t *testing.T) {
 		"channels":{"club":{"key":"open sesame","seat_ids":["s1"],"presale":{"from":"2020-01-01"}}}}`).is(200)
 	h.post(source+"/vouchers", `{"items":[{"code":"LISTED","amount":{"amount":500,"currency":"EUR"}},{"code":"DROPPED","percent":5}]}`).is(200)
 	h.delete(source + "/vouchers/GONE").is(204)
-	h.post(source+"/seats", `{"action":"block","seat_ids":["s0","s19"],"areas":[{"area_id":"pit","quantity":5}],"reason":"House","until":"2080-03-28 12:00"}`).is(200)
+	h.post(source+"/seats", `{"action":"block","seat_ids":["s0","s19"],"areas":[{"area_id":"pit","quantity":5}],"reason":"House","until":"2080-03-28 12:00"}`, freshKey()).is(200)
 	h.claim(runNight(29), "ann", `"seat_ids":["s1"],"channel_key":"open sesame"`).is(201)
 
 	for range 2 {

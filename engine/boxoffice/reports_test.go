@@ -214,7 +214,7 @@ func TestStandingPlacesOfAChannel(t *testing.T) {
 		"2030-05-03": {[]func(*engine.EventSpec){withFees}, []string{"fans: 2 paid 4473 fees 473", ": 1 paid 2237 fees 237"}},
 	} {
 		s.event = s.newEvent(date, sold.fees...)
-		must(s.Block(t.Context(), engine.BlockRequest{EventID: s.event, Areas: pit(2), Channel: "fans", ChannelKey: "open sesame"}))(t)
+		must(s.Block(t.Context(), engine.BlockRequest{EventID: s.event, Areas: pit(2), Channel: "fans", ChannelKey: "open sesame", IdempotencyKey: "fans"}))(t)
 		s.sellAs(engine.HoldRequest{EventID: s.event, Areas: pit(3), ChannelKey: "open sesame"})
 		s.wantItems(report.ByChannel, sold.want...)
 	}

@@ -74,7 +74,7 @@ func (b *blockedNight) onSale(p *place) int {
 }
 
 func (b *blockedNight) request(one *block) engine.BlockRequest {
-	r := engine.BlockRequest{EventID: b.n.id, Reason: one.reason, Channel: one.channel}
+	r := engine.BlockRequest{EventID: b.n.id, Reason: one.reason, Channel: one.channel, IdempotencyKey: b.unique("block")}
 	r.SeatIDs, r.Areas = b.n.layout.request(slices.Repeat([]*ticket{{place: one.place}}, one.quantity))
 	return r
 }

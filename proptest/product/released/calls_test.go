@@ -167,7 +167,7 @@ var script = []call{
 	{method: "POST", path: "/v1/events/{full}/cancel", body: `{"reason":"storm"}`},
 
 	{method: "POST", path: "/v1/events", body: atCounter, keep: map[string]string{"event_id": "counter"}},
-	{method: "POST", path: "/v1/events/{counter}/seats", body: `{"action":"block","areas":[{"area_id":"pit","quantity":2}],"until":"2099-05-01 12:00"}`},
+	{method: "POST", path: "/v1/events/{counter}/seats", body: `{"action":"block","areas":[{"area_id":"pit","quantity":2}],"until":"2099-05-01 12:00"}`, header: keyed("block")},
 	{method: "GET", path: "/v1/events/{counter}/blocks"},
 	{method: "POST", path: "/v1/events/{counter}/vouchers", body: `{"items":[{"code":"GIFT-K7Q4","percent":25,"uses":1,"tickets":4,"valid_until":"2099-05-01"},{"code":"GIFT-XM2P","percent":10},{"code":"SEASON-XM2P","percent":10}]}`},
 	{method: "POST", path: "/v1/events/{counter}/vouchers/withdraw", body: `{"items":[{"code":"GIFT-XM2P"},{"code":"GIFT-9"}]}`},

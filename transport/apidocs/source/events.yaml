@@ -451,7 +451,7 @@ paths:
 
         A channel's seats appear blocked to everyone else, even after one of its buyers frees them. Buyers send the key as
         `channel_key` in their [reservation](/docs/api/reservations#hold-seats). In an area they get the channel's places first, at its
-        prices, and then places on general sale. Places add up with each request, so send an `Idempotency-Key`.
+        prices, and then places on general sale. Places add up with each request, so `areas` requires an `Idempotency-Key`.
 
         With `until`, the seats and places go on general sale by themselves, and are offered to the waiting list. What a channel's buyers
         hold or have booked then stays theirs, and goes on general sale if it comes back. A later request for a seat replaces its reason

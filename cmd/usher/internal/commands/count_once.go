@@ -17,7 +17,9 @@ func countOnce(flags *client.WriteFlags, send func() error) error {
 		flags.IdempotencyKey = rand.Text()
 	}
 	err := send()
-	if p, ok := errors.AsType[*client.Problem](err); err == nil || ok && p.Status < http.StatusInternalServerError {
+	p, isProblem := errors.AsType[*client.Problem](err)
+	isRejected := isProblem && p.Status < http.StatusInternalServerError || errors.Is(err, errNightsRejected)
+	if err == nil || isRejected {
 		return err
 	}
 	return fmt.Errorf("%w. To have it counted only once, retry with --idempotency-key %s", err, cli.ShellQuoted(flags.IdempotencyKey))

@@ -33,7 +33,7 @@ func (s *seatsAndPlaces) request(fields object) (client.Request, error) {
 
 func (s *seatsAndPlaces) send(ctx context.Context, t *cli.Term, request client.Request, print func(*cli.Term, *engine.BlockResult)) error {
 	send := func() error { return showChange(ctx, t, s, s.seriesFlags, s.Event, request, print) }
-	if len(s.Area) > 0 && !s.several() {
+	if len(s.Area) > 0 && !s.DryRun {
 		return countOnce(&s.WriteFlags, send)
 	}
 	return send()

@@ -69,10 +69,12 @@ func showChange[T any](ctx context.Context, t *cli.Term, c client.Command, flags
 	request.Path = strings.TrimSuffix(client.EventPath(event)+"/series"+rest+"?"+query.Encode(), "?")
 	result, err := client.ShowAndReturn(ctx, t, c, request, printChangedNights)
 	if err == nil && result.Rejected > 0 {
-		err = fmt.Errorf("%d of %s cannot take the change", result.Rejected, cli.Counted(len(result.Items), "night"))
+		err = fmt.Errorf("%d of %s %w", result.Rejected, cli.Counted(len(result.Items), "night"), errNightsRejected)
 	}
 	return err
 }
+
+var errNightsRejected = errors.New("cannot take the change")
 
 // printChangedNights prints a table of the nights or, if the change has generated vouchers, their codes.
 func printChangedNights(t *cli.Term, result *changedNights) {

@@ -10,7 +10,7 @@ async function stage(t) {
   return {
     server, event_id, path,
     tab: `/events/${event_id}/map`,
-    change: (body) => server.call('POST', `${path}/seats`, body),
+    change: (body) => server.call('POST', `${path}/seats`, body, { 'Idempotency-Key': crypto.randomUUID() }),
     hold: (seat_id, more = {}) => server.call('POST', '/v1/reservations', { event_id, holder_id: 'bob', seat_ids: [seat_id], ...more }),
     blocks: async () => (await server.call('GET', `${path}/blocks`)).items,
   };

@@ -9,7 +9,7 @@ for (const [screen, device] of Object.entries({ desk: { viewport: { width: 1366,
     const { event_id } = await createEvent(server, settings);
     await createEvent(server, { ...settings, name: 'King Lear', event_date: '2031-06-02' });
     await server.call('POST', `/v1/events/${event_id}/seats`, { action: 'block', seat_ids: ['C-1'], reason: 'Director' });
-    await server.call('POST', `/v1/events/${event_id}/seats`, { action: 'allot', areas: [{ area_id: 'pit', quantity: 2 }], channel: 'fans' });
+    await server.call('POST', `/v1/events/${event_id}/seats`, { action: 'allot', areas: [{ area_id: 'pit', quantity: 2 }], channel: 'fans' }, { 'Idempotency-Key': 'fans' });
     const isBlocked = async () => (await server.call('GET', `/v1/events/${event_id}/blocks`)).items.some((block) => block.reason === 'Director' && !block.channel);
     const { booking_id } = await sell(server, { event_id, seat_ids: ['A-1'] });
     const clerk = await Person.arrive(t, server, { role: 'box-office', device });
