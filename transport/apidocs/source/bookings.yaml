@@ -800,7 +800,7 @@ paths:
         refunded. The [ledger](#the-ledger) shows the refund's amount and progress.
 
         To charge a cancellation fee, send it as `keep`. With `"refund": false`, you keep all that would have been refunded.
-        If the booking is already cancelled, it is too late to keep money or write units off, and the response is 409 `booking_changed`.
+        If the booking or the night is already cancelled, it is too late to keep money or write units off, and the response is 409 `booking_changed`.
 
         If any seat is not part of the booking, the request fails with 400 [`bad_request`](/docs/api/errors#bad_request) and nothing
         is cancelled. Use `event_ids` to cancel [nights](#nights-of-a-booking).
