@@ -140,6 +140,10 @@ func (w *world) sendCancel(c cancellation, r engine.CancelRequest, why reasons) 
 	o := c.order
 	before := w.flows(c.order)
 	kept = w.keep(&r, c.released().sum().gross)
+	if r.KeepAll && len(c.emptied) < len(r.EventIDs) { // it is too late to keep all of a night that has ended
+		r.KeepAll = false
+		r.Keep = new(w.money(kept))
+	}
 	preview, err := w.e.PreviewCancel(staff, r)
 	b, ok := send(staff, w, "cancel", (*engine.Engine).CancelBooking, r, why)
 	if !ok {
