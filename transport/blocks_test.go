@@ -83,7 +83,7 @@ func TestPlacesAreBlockedAndReleased(t *testing.T) {
 	h.get(testEvent+"/blocks").is(200).count("items", 2).count("items.1.seat_ids", 0).fields(fields{
 		"items.0.seat_ids": "[s0]", "items.0.areas.0.area_id": "hill", "items.0.areas.0.quantity": 10, "items.0.areas.0.taken": 0, "items.1.areas.0.quantity": 5,
 	})
-	act("unblock", 99, "").is(200).field("changed", 15)
+	act("unblock", 99, "", freshKey()).is(200).field("changed", 15)
 	h.claim(testEventID, "ada", fmt.Sprintf(hill, 20)).is(201)
 
 	h.post(testSeats, `{"action":"block","areas":[{"area_id":"moon","quantity":1}]}`).fails(404, "unknown_area")
@@ -95,7 +95,7 @@ func TestPlacesAreBlockedAndReleased(t *testing.T) {
 		`"block","seat_ids":["s1"],"until":"2020-01-01 10:00"`:                            "until",
 		`"unblock","seat_ids":["s1"],"until":"2040-01-01 10:00"`:                          "until",
 	} {
-		h.post(testSeats, `{"action":`+body+`}`).invalid(field)
+		h.post(testSeats, `{"action":`+body+`}`, freshKey()).invalid(field)
 	}
 }
 
