@@ -75,7 +75,7 @@ info:
     | write | idempotency key |
     |---|---|
     | hold, extend, release, book, cancel, block | is remembered for 24 hours |
-    | cancel some tickets or units, move, resell, reissue, refund or pay out, block places, adjust a stock | is remembered for as long as the event exists, if the write has taken effect. It is required for an adjustment, for a block in a stock, and for a change that names a number of a booking's places or units. For places, `if_revision` will do instead |
+    | cancel some tickets or units, move, resell, reissue, refund or pay out, block places, adjust a stock | is remembered for as long as the event exists, if the write has taken effect. It is required for an adjustment, for blocking or unblocking `areas`, and for a change that names a number of a booking's places or units. For a booking's places, `if_revision` will do instead |
     | create an event | returns the same event indefinitely, or 409 [`event_deleted`](/docs/api/errors#event_deleted) for 24 hours after its deletion. A different key, or none, gets 409 [`event_exists`](/docs/api/errors#event_exists) |
     | delete an event, a chart or a draft | is remembered for 24 hours, so a retry does not delete a new one with the same id |
     | store a chart, rotate a secret, change a webhook or a member of staff, or set a package, a waiting room, or a venue's profile, origins or quota | is remembered for 24 hours. A retry that would undo a later change gets 409 [`superseded`](/docs/api/errors#superseded) |
