@@ -8,7 +8,8 @@ import { Socket } from './encode.mjs';
 import { EVENT, fails, hold, newBuyer } from './purchase.mjs';
 
 const EUR = (amount) => ({ amount, currency: 'EUR' });
-const FIRST = { ...EVENT, epoch: 'a', settings_version: 1, status: 'open', event_date: '2030-01-01', starts_at: '2030-01-01T00:00:00Z' };
+const [EPOCH, CANCELLED_EPOCH, OTHER_EPOCH] = ['00aa', 'ffaa', '00bb'];
+const FIRST = { ...EVENT, epoch: EPOCH, settings_version: 1, status: 'open', event_date: '2030-01-01', starts_at: '2030-01-01T00:00:00Z' };
 
 /** Returns a buyer, and a function that changes the event at the server and lets the page ask for it. */
 function visit(answers = {}, first = FIRST, row = {}) {
@@ -36,7 +37,7 @@ function following(t, first = FIRST) {
   new Settings({ usher: { event: async () => (server.reads++, server.event) }, event, onChange: (before) => changes.push(before), onEpoch: () => server.epochs++ }).follow(live, () => true);
   const socket = Socket.all.at(-1);
   socket.open();
-  const say = (settings) => socket.say({ settings: { event_id: event.event_id, epoch: 'a', settings_version: 1, ...settings } });
+  const say = (settings) => socket.say({ settings: { event_id: event.event_id, epoch: EPOCH, settings_version: 1, ...settings } });
   const pass = async (seconds) => {
     for (let i = 0; i < seconds; i++) await new Promise(setImmediate).then(() => t.mock.timers.tick(1000));
     await new Promise(setImmediate);
@@ -51,10 +52,10 @@ test('changes that the websocket brings need no request', async (t) => {
   say({ settings_version: 3, event: { ...FIRST, settings_version: 3, prices: { Gold: EUR(900) } } });
   say({ settings_version: 2, event: { ...FIRST, settings_version: 2 } }); // from a node that is behind
   assert.equal(event.prices.Gold.amount, 900);
-  say({ settings_version: 3, cancelled: true, event: { ...FIRST, settings_version: 3, status: 'cancelled' } });
+  say({ epoch: CANCELLED_EPOCH, settings_version: 3, cancelled: true, event: { ...FIRST, epoch: CANCELLED_EPOCH, settings_version: 3, status: 'cancelled' } });
   await pass(120);
-  assert.deepEqual([event.status, server.reads], ['cancelled', 0]);
-  say({ epoch: 'b' });
+  assert.deepEqual([event.status, server.reads, server.epochs], ['cancelled', 0, 0]);
+  say({ epoch: OTHER_EPOCH });
   assert.equal(server.epochs, 1);
 });
 

@@ -103,6 +103,7 @@ func (ref *Event) RememberRoom(room *Room) { ref.room.Store(room) }
 
 // MapEpoch returns the epoch of an event's seat map, given that of the log, which changes with the chart and after a restore. A
 // cancellation changes the map without a new version, so it begins an epoch too, and every cache and watcher reads the map again.
+// Only the first byte differs, by which the browser's elements know that the chart has stayed.
 func MapEpoch(epoch [16]byte, cancelled bool) [16]byte {
 	if cancelled {
 		epoch[0] ^= 0xff

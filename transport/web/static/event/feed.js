@@ -1,5 +1,6 @@
 import { pollDelay } from '../client/backoff.js';
 import { later } from '../elements/dom.js';
+import { isSameSale } from './epoch.js';
 
 /** @typedef {"live"|"connecting"|"reconnecting"|"polling"|"stale"|"closed"} Link  how the seats are kept current */
 
@@ -89,7 +90,7 @@ export function feed(o) {
 
   const show = ({ packed, version, epoch }) => {
     if (over) return;
-    if (epoch && epoch !== o.event.epoch) {
+    if (epoch && !isSameSale(epoch, o.event.epoch)) {
       over = true;
       o.onEpoch();
       return;

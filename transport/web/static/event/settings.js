@@ -1,5 +1,6 @@
 import { pollDelay } from '../client/backoff.js';
 import { later } from '../elements/dom.js';
+import { isSameSale } from './epoch.js';
 
 /** Without a subscription, the page polls the event at a random interval of 1 to 2 times this many milliseconds, so that pages do not all poll at once. */
 const POLL_INTERVAL_MS = 30_000;
@@ -43,7 +44,7 @@ export class Settings {
   /** @param {import('../client/live.js').SettingsNews} news */
   #onMessage(news) {
     this.#lastMessage = news;
-    if (news.epoch !== this.o.event.epoch) return this.o.onEpoch?.();
+    if (!isSameSale(news.epoch, this.o.event.epoch)) return this.o.onEpoch?.();
     this.#apply(news.event ?? this.o.event);
     this.#catchUp(news, Math.random() * (news.spread_seconds ?? 1) * 1000, STALE_RETRY_MS);
   }
@@ -83,7 +84,7 @@ export class Settings {
   #apply(now) {
     const { event, onChange } = this.o;
     const newer = this.#isNewer(now.settings_version, now.status === 'cancelled');
-    if (now.epoch !== event.epoch || (!newer && now.settings_version !== event.settings_version)) return; // another epoch begins a new visit
+    if (!isSameSale(now.epoch, event.epoch) || (!newer && now.settings_version !== event.settings_version)) return; // another epoch begins a new visit
     const before = { ...event };
     const states = { ...now.ticket_type_states };
     let changed = newer;
