@@ -12,7 +12,15 @@ import { apiCodes } from './codes.mjs';
 
 const LANGUAGES = ['en', 'de', 'fr', 'es', 'ar'];
 const KEYS = Object.keys(english);
-const CODES = [...apiCodes(), 'network', 'timeout', 'bad_answer'];
+/** The errors that no call of a buyer can get. */
+const OF_OPERATORS = new Set([
+  'already_created', 'bad_chart', 'bad_notice', 'chart_in_use', 'cluster_refused', 'count_changed', 'draft_changed', 'event_exists', 'event_in_use',
+  'feed_reset', 'has_dependents', 'identity_provider_failed', 'node_removed', 'room_in_use', 'skip_refused', 'staff_exists', 'superseded', 'till_closed',
+  'too_many_invitations', 'too_many_keys', 'too_many_lines', 'too_many_sessions', 'too_many_staff', 'too_many_vouchers', 'too_many_webhooks',
+  'unknown_checkin', 'unknown_draft', 'unknown_erasure', 'unknown_key', 'unknown_node', 'unknown_session', 'unknown_staff', 'unknown_webhook',
+  'webhook_exists',
+]);
+const CODES = [...apiCodes().difference(OF_OPERATORS), 'network', 'timeout', 'bad_answer'];
 const sources = new URL('../static/', import.meta.url);
 
 const formsOf = (text) => (typeof text === 'string' ? [text] : Object.values(text));
@@ -48,7 +56,7 @@ for (const lang of LANGUAGES) {
     }
   });
 
-  test(`${lang} has a text for every error code`, async () => {
+  test(`${lang} has a text for every error code that a buyer can get`, async () => {
     const words = await loadWords(lang);
     const own = new Set(Object.values(texts));
     for (const code of CODES) assert.ok(own.has(words.explain(new UsherError({ code, status: 409 }))), `transport has the code ${code}: say in static/texts what a buyer is to read`);

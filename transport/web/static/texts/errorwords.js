@@ -5,16 +5,11 @@
  * @typedef {import('./words.js').Words} Words
  */
 
-/** Errors in the page, or in the link that led to it. The buyer cannot correct them. */
+/** Errors in the page, or in the link that led to it. The buyer cannot correct them. Those of an operator's calls need no text. */
 const PAGE_FAULTS = new Set([
-  'bad_chart', 'bad_notice', 'bad_request', 'chart_in_use', 'cluster_refused', 'event_deleted', 'event_exists', 'event_in_use', 'feed_reset',
-  'http_only', 'method_not_allowed', 'node_removed', 'not_acceptable', 'not_found', 'origin_not_allowed', 'precondition_failed', 'quota_exceeded',
-  'skip_refused', 'till_closed', 'too_large', 'too_many_changes', 'too_many_invitations', 'too_many_keys', 'too_many_subscriptions', 'too_many_vouchers',
-  'too_many_webhooks', 'unknown_chart', 'unknown_checkin', 'unknown_erasure', 'unknown_invitation', 'unknown_key', 'unknown_node', 'unknown_webhook',
-  'unsupported_media_type', 'upgrade_required', 'webhook_exists',
-  'identity_provider_failed', 'too_many_sessions', 'unknown_session', 'chart_replaced', 'draft_changed', 'unknown_draft',
-  'already_created', 'has_dependents', 'superseded', 'staff_exists', 'too_many_staff', 'unknown_staff', 'hold_not_accepted', 'too_many_lines', 'room_in_use',
-  'booking_exhausted', 'count_changed', 'not_current_night', 'own_listing', 'too_few_units', 'unit_unavailable',
+  'bad_request', 'booking_exhausted', 'chart_replaced', 'event_deleted', 'hold_not_accepted', 'http_only', 'method_not_allowed', 'not_acceptable',
+  'not_current_night', 'not_found', 'origin_not_allowed', 'own_listing', 'precondition_failed', 'quota_exceeded', 'too_few_units', 'too_large',
+  'too_many_changes', 'too_many_subscriptions', 'unit_unavailable', 'unknown_chart', 'unknown_invitation', 'unsupported_media_type', 'upgrade_required',
 ]);
 
 /** Errors that are a normal part of buying, and are not logged. */
