@@ -171,7 +171,9 @@ test('taxes, lists of vouchers and channels reach all dates, and a package sells
   await submit({ 'How many': 2, Percent: 10 });
   await shop.openDialog('Import a list');
   await shop.upload('File', 'codes.csv', 'code,percent\nFIRST,15\nSECOND,25\n');
-  await submit({});
+  await shop.press(/ for 2 dates$/);
+  await shop.press('Use it anyway'); // once for all dates, although a code for a single use should be longer
+  await shop.page.getByRole('dialog', { name: 'Import vouchers' }).waitFor({ state: 'detached' });
   await shop.openDialog('Withdraw FIRST');
   await submit({ Reason: 'Leaked' });
   const { items } = await read('/vouchers');
