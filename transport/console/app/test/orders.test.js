@@ -6,6 +6,14 @@ const CASH = { payment: { method: 'cash' }, seller: 'till 1' };
 
 const notNow = (route) => route.fulfill({ status: 429, contentType: 'application/problem+json', json: { status: 429, code: 'test', detail: 'not now', outcome: 'not_applied' } });
 
+/** Repeats a write whose response was lost, and meets `notNow`, which says nothing about the first attempt. */
+async function pressInVain(clerk, button) {
+  const turnedAway = clerk.page.waitForResponse((response) => response.status() === 429 && !response.url().endsWith('/preview'));
+  await clerk.press(button);
+  await turnedAway;
+  await clerk.sees('The server did not confirm this.');
+}
+
 /** An event whose tickets have a fee of 2 EUR, and whose orders one of 1.50. */
 async function start(t) {
   const server = await Server.start(t, { flags: ['--payments', 'sandbox,cash,card'] });
@@ -222,8 +230,7 @@ test('tickets are exchanged for another event, also if a step fails', async (t) 
   await clerk.inspect('orders-exchange');
 
   await clerk.page.route(/\/cancel$/, notNow);
-  await clerk.press('Exchange tickets');
-  await clerk.sees('Not now.');
+  await pressInVain(clerk, 'Exchange tickets');
   await clerk.sees('the old ones are not refunded yet');
   await clerk.page.unroute(/\/cancel$/);
   await clerk.press('Exchange tickets');
@@ -278,12 +285,13 @@ test('a rejection after a lost response does not make the next attempt a new req
   await clerk.sees('refunds 28.50 EUR');
   const keys = new Set();
   clerk.page.on('request', (request) => request.url().endsWith('/cancel') && keys.add(request.headers()['idempotency-key']));
-  for (const [failure, text] of /** @type {const} */ ([[loseResponse, 'The server did not confirm this.'], [notNow, 'Not now.']])) {
-    await clerk.page.route(/\/cancel$/, failure);
-    await clerk.press('Refund');
-    await clerk.sees(text);
-    await clerk.page.unrouteAll();
-  }
+  await clerk.page.route(/\/cancel$/, loseResponse);
+  await clerk.press('Refund');
+  await clerk.sees('The server did not confirm this.');
+  await clerk.page.unrouteAll();
+  await clerk.page.route(/\/cancel$/, notNow);
+  await pressInVain(clerk, 'Refund');
+  await clerk.page.unrouteAll();
   await clerk.press('Refund');
   await clerk.sees(/The order is cancelled|Somebody else/);
   assert.deepEqual([keys.size, (await read(sold)).ledger.refunded], [1, 2850]);
