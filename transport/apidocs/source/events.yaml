@@ -1125,8 +1125,8 @@ components:
         payment provider.
       required: [max_active, new_per_minute]
       properties:
-        max_active: {type: integer, format: int64, minimum: 1, maximum: 10000000, description: 'The maximum number of buyers who are admitted and have not finished. Each [line of a channel](/docs/reference/waiting-room#lines-of-channels) has this limit to itself.'}
-        new_per_minute: {type: integer, format: int64, minimum: 1, maximum: 10000000, description: 'The maximum number of admissions in any 60 seconds.'}
+        max_active: {type: integer, format: int64, minimum: 1, maximum: 10000000, description: 'The maximum number of buyers who are admitted and have not finished, in [all lines](/docs/reference/waiting-room#lines-of-channels) together.'}
+        new_per_minute: {type: integer, format: int64, minimum: 1, maximum: 10000000, description: 'The maximum number of admissions in any 60 seconds, in all lines together.'}
         session_seconds: {type: integer, format: int64, minimum: 1, maximum: 86400, default: 600, description: 'The length of a buyer''s session, from the first reservation.'}
         first_use_seconds: {type: integer, format: int64, minimum: 1, maximum: 604800, default: 120, description: 'How long an admitted buyer has to start the session. Above 300, buyers can join with an `email`, to be told of their admission.'}
         lobby: {type: boolean, default: true, description: 'Whether buyers who arrive before the opening are put in random order. Otherwise, they queue in order of arrival.'}
