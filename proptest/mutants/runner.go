@@ -32,6 +32,7 @@ var suites = []suite{
 	{"forgetting", "model/rooms", "ForgettingFromSeeds", 10, 1},
 	{"checkout", "model/checkout", "SagasFromSeeds", 10_000, 200},
 	{"venues", "model/boxoffice", "VenuesFromSeeds", 200, 20},
+	{"callers", "model/boxoffice", "CallersFromSeeds", 100, 20},
 	{"blocks", "model/boxoffice", "BlocksFromSeeds", 400, 20},
 	{"caps", "model/boxoffice", "CapsFromSeeds", 200, 10},
 	{"groups", "model/boxoffice", "ImportsFromSeeds|RelayFromSeeds", 100, 10},
