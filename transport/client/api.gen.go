@@ -8117,10 +8117,10 @@ type WaitingRoom struct {
 	// Lobby Whether buyers who arrive before the opening are put in random order. Otherwise, they queue in order of arrival.
 	Lobby *bool `json:"lobby,omitempty"`
 
-	// MaxActive The maximum number of buyers who are admitted and have not finished. Each line of a channel has this limit to itself.
+	// MaxActive The maximum number of buyers who are admitted and have not finished, in all lines together.
 	MaxActive int64 `json:"max_active"`
 
-	// NewPerMinute The maximum number of admissions in any 60 seconds.
+	// NewPerMinute The maximum number of admissions in any 60 seconds, in all lines together.
 	NewPerMinute int64 `json:"new_per_minute"`
 
 	// Pace `auto` starts at no more than 600 a minute, and then follows the slowest of Usher, the payment provider and the shop's health reports, up to `new_per_minute`.

@@ -1216,9 +1216,9 @@ export interface components {
 		 * payment provider.
 		 */
 		WaitingRoom: {
-			/** The maximum number of buyers who are admitted and have not finished. Each line of a channel has this limit to itself. */
+			/** The maximum number of buyers who are admitted and have not finished, in all lines together. */
 			max_active: number;
-			/** The maximum number of admissions in any 60 seconds. */
+			/** The maximum number of admissions in any 60 seconds, in all lines together. */
 			new_per_minute: number;
 			/**
 			 * The length of a buyer's session, from the first reservation.
