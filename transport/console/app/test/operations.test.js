@@ -85,7 +85,7 @@ test('an admin creates and revokes a key, and finds both in the audit log', asyn
   assert.equal((await asKey()).status, 401);
 
   await admin.inspectLoadingAndFailed('operations-audit', '/operations/audit', /v1\/audit/);
-  await admin.page.getByRole('row').filter({ hasText: `Revoked a key ${MARKUP}` }).filter({ hasText: 'Ann' }).filter({ hasText: FORMULA }).waitFor();
+  await admin.page.getByRole('row').filter({ hasText: `Revoked a key ${MARKUP}` }).filter({ hasText: 'Ann' }).filter({ hasText: FORMULA }).filter({ hasNotText: 'Not done' }).waitFor();
   await admin.inspect('operations-audit');
   const [creation] = (await server.call('GET', '/v1/audit?about=/v1/keys')).items.filter((entry) => entry.session_id && entry.made);
   await admin.fill({ 'Order code, or text from the details': 'nothing has this' });
