@@ -130,7 +130,7 @@ func TestAddedNightServesThoseWhoWait(t *testing.T) {
 	second := night("17:00", nil)
 	third := night("19:00", nil)
 	for _, id := range []string{first, second} {
-		must(s.Block(ctx, engine.BlockRequest{EventID: id, SeatIDs: seatIDs(3, 10), Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 100}}}))(t)
+		must(s.Block(ctx, engine.BlockRequest{EventID: id, SeatIDs: seatIDs(3, 10), Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 100}}, IdempotencyKey: "pit"}))(t)
 	}
 	asking := joinWith(t, s.Engine, engine.JoinRequest{EventID: first, HolderID: "ada", Request: &engine.SeatRequest{Quantity: 2}})
 	must(s.ChangeEvent(ctx, addRoom(second, nil)))(t)

@@ -223,7 +223,7 @@ func TestBallotAddressesAreRemoved(t *testing.T) {
 	ctx := t.Context()
 	var nights []string
 	for _, at := range []string{"12:00", "13:00", "14:00"} {
-		nights = append(nights, r.ballot(1, func(s *engine.EventSpec) {
+		nights = append(nights, r.ballot(2, func(s *engine.EventSpec) {
 			s.Series = "tour"
 			s.ShowTime = at
 		}))

@@ -149,7 +149,7 @@ func TestTourPassesOverAWaitingParty(t *testing.T) {
 	s := newLimitedSale(t)
 	ctx := t.Context()
 	nights := s.tour(fourForTheTour)
-	must(s.Block(ctx, engine.BlockRequest{EventID: nights[1], SeatIDs: seatIDs(3, 10), Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 100}}}))(t)
+	must(s.Block(ctx, engine.BlockRequest{EventID: nights[1], SeatIDs: seatIDs(3, 10), Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 100}}, IdempotencyKey: "pit"}))(t)
 	ada := must(s.JoinWaitlist(ctx, engine.WaitRequest{EventID: nights[1], HolderID: "ada", Quantity: 2}))(t)
 	bob := must(s.JoinWaitlist(ctx, engine.WaitRequest{EventID: nights[1], HolderID: "bob", Quantity: 2}))(t)
 	s.sell(counterClaim(nights[0], "ada", "A-1", "A-2", "A-3"))
