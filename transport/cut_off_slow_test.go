@@ -35,6 +35,7 @@ func TestCutOffNodeShowsOnlyWhatIsPublic(t *testing.T) {
 	}))
 	hold := h.hold("s0")
 	admin := h.keyOf(access.Admin)
+	h.get("/v1/reservations/"+hold).fails(401, "unauthenticated") // the node knows of the first key as soon as it has made it
 	socket := h.dial("", admin)
 	h.get("/v1/reservations/"+hold, admin).is(200)
 

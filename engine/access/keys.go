@@ -122,6 +122,9 @@ func (acc *Access) Create(ctx context.Context, request NewKey) (Created, error) 
 	if err != nil {
 		return Created{}, err
 	}
+
+	// Until this node has the first key, it trusts local callers. A failure must not cost the caller the secret.
+	_ = a.catchUp(ctx)
 	err = a.view(func(d *directory.Directory) {
 		if stored := d.Key(key.ID); stored != nil { // only the stored key has Created
 			key = stored
