@@ -223,7 +223,7 @@ func (o *Office) AppendStored(list []frame.Stored) []frame.Stored {
 		}
 	}
 	for f := range o.inMemory() {
-		for _, records := range f.ledgers {
+		for _, records := range f.ledgers() {
 			list = records.appendStored(list)
 		}
 	}

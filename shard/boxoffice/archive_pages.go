@@ -49,7 +49,7 @@ func (o *Office) oldPages(yield func(frame.PageEviction) bool) {
 		if e == nil {
 			continue
 		}
-		for _, records := range f.ledgers {
+		for _, records := range f.ledgers() {
 			for eviction := range records.oldPages(e) {
 				if !yield(eviction) {
 					return

@@ -28,7 +28,6 @@ type file struct {
 	adjustments adjustments
 	assignments assignments
 	keys        lastingKeys
-	ledgers     []anyLedger // the fields above, in snapshot order
 
 	// These fields are derived, and are in no snapshot.
 	office *Office        // nil unless the file is in memory
@@ -65,13 +64,17 @@ func newFile(event uint32) *file {
 	f.assignments.init()
 	f.confirms.init()
 	f.keys.init()
-	f.ledgers = []anyLedger{
+	f.setHeader(header{})
+	return f
+}
+
+// ledgers returns the file's ledgers in snapshot order. Storing the list would make a small event 2 % larger.
+func (f *file) ledgers() []anyLedger {
+	return []anyLedger{
 		f.terms.ledger, f.orders.ledger, f.paid.ledger, f.waitlist.ledger, f.resale.ledger, f.checkins.ledger, f.vouchers.ledger,
 		f.waitlist.rounds, f.journal.ledger, f.sellers.ledger, f.mail.ledger, f.adjustments.ledger, f.assignments.ledger, f.confirms.ledger,
 		f.keys.ledger,
 	}
-	f.setHeader(header{})
-	return f
 }
 
 func (f *file) setHeader(head header) {
@@ -85,17 +88,17 @@ func (f *file) due() int64 {
 		return 0
 	}
 	due := f.terms.nextRecheck()
-	for _, records := range f.ledgers {
+	for _, records := range f.ledgers() {
 		due = min(due, records.due())
 	}
 	return due
 }
 
-func (f *file) digest() uint64 { return digestOf(f.headerSum, f.ledgers) }
+func (f *file) digest() uint64 { return digestOf(f.headerSum, f.ledgers()) }
 
 // freeze returns the file as it is now. The office must then begin a new generation, so that later changes copy the shared pages.
 func (f *file) freeze() *frozenFile {
-	return &frozenFile{event: f.event, header: f.header, digest: f.digest(), ledgers: freezeAll(f.ledgers)}
+	return &frozenFile{event: f.event, header: f.header, digest: f.digest(), ledgers: freezeAll(f.ledgers())}
 }
 
 type frozenFile struct {
@@ -125,7 +128,7 @@ func readFile(r *frame.Reader, gen uint64, withEvictedPages func(event uint32) *
 	}
 	r.Done()
 	f.setHeader(head)
-	return f, readAll(r, r.Read(), f.ledgers, gen, withEvictedPages(f.event))
+	return f, readAll(r, r.Read(), f.ledgers(), gen, withEvictedPages(f.event))
 }
 
 func (o *Office) checkFile(f *file) error {
@@ -134,7 +137,7 @@ func (o *Office) checkFile(f *file) error {
 		return fmt.Errorf("there is a file of event %d, which is deleted or not among the %d events", f.event, o.seats.Events())
 	}
 	err := errors.Join(
-		checkAll(f.ledgers), f.header.settings.check(e), f.header.cancellation.check(e), f.terms.check(e), f.orders.check(e), f.paid.check(e),
+		checkAll(f.ledgers()), f.header.settings.check(e), f.header.cancellation.check(e), f.terms.check(e), f.orders.check(e), f.paid.check(e),
 		f.waitlist.check(e), f.resale.check(e, &f.paid), o.checkAwaiting(f, e), f.checkins.check(e), f.vouchers.check(),
 		f.journal.check(o.seats, e), f.sellers.check(e), f.mail.check(e), f.adjustments.check(e), f.confirms.check(e), f.issued.check(), f.checkVoucherCounts(),
 		f.assignments.check(e),

@@ -273,7 +273,7 @@ func (c *Step) apply(o *Office, now int64, out *shard.Result) {
 		o.seats.Writes().Note(f.event)
 		toEnd -= o.endCancelled(now, f, toEnd)
 		left -= f.terms.forgetEnded(o.gen, o.seats.Event(f.event), now, left)
-		for _, records := range f.ledgers {
+		for _, records := range f.ledgers() {
 			left -= records.forget(now, left)
 		}
 	}
