@@ -11,7 +11,7 @@ import (
 
 // ofNodes are the tests whose expectations cannot hold behind a gateway.
 var ofNodes = []string{
-	"TestSuitesThroughGateway", "TestGateway.*", // these start their own
+	"TestSuitesThroughGateway", "TestGateway.*", "TestNoClientMisreportsAnOutcome", // these start their own
 	"TestClosingTheEngineClosesWebsockets",           // a gateway keeps its clients when a node stops
 	"TestEnginePanics",                               // or panics
 	"TestClosedWithoutKeys", "TestOwnEngineIsServed", // these nodes can have no gateway: one has no key for it, the other only Hold

@@ -93,7 +93,7 @@ func TestRejectionOutlastsItsCause(t *testing.T) {
 	for name, prepare := range refusedWrites {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			h := newServer(t, seats(20))
+			h := newServer(t, seats(20), func(s *setup) { s.onlyNode = name == "staff" }) // a gateway has no calls about staff
 			w := prepare(h)
 			retry := h.call(w.method, w.path, w.body, lateKey).fails(w.status, w.code).field("outcome", "not_applied").field("remembered", true)
 			w.unblock()
@@ -109,7 +109,7 @@ func TestRejectionOutlastsItsCause(t *testing.T) {
 
 func TestRetryRejectedByItsOwnEffectSaysApplied(t *testing.T) {
 	t.Parallel()
-	h := newServer(t)
+	h := newServer(t, onlyNode)
 	person := "/v1/staff/" + h.post("/v1/staff", `{"email":"bo@example.org","name":"Bo","role":"viewer"}`).is(201).str("staff_id")
 	h.delete(person, lateKey).is(204)
 	h.delete(person, lateKey).fails(404, "unknown_staff").field("outcome", "applied")
@@ -129,7 +129,7 @@ func TestLateAttemptUndoesNoLaterChange(t *testing.T) {
 
 func TestLateAttemptRestoresNoRole(t *testing.T) {
 	t.Parallel()
-	h := newServer(t)
+	h := newServer(t, onlyNode)
 	person := "/v1/staff/" + h.post("/v1/staff", `{"email":"bo@example.org","name":"Bo","role":"viewer"}`).is(201).str("staff_id")
 	h.patch(person, `{"role":"admin"}`, lateKey).is(200)
 	h.patch(person, `{"role":"viewer"}`).is(200)

@@ -11,7 +11,9 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/integration"
 	"github.com/usherhq/usher/transport/apidocs"
 )
 
@@ -50,6 +52,9 @@ func TestEveryRouteHidesOtherVenues(t *testing.T) {
 			target, body := documented.Paths[route.Pattern][strings.ToLower(route.Method)].example(t, route.Pattern, ids)
 			if route.Pattern == "/v1/checkins" { // the event is not today's, so the scan must name it
 				body = strings.Replace(body, "{", `{"event_id":"`+ids["event_id"]+`",`, 1)
+			}
+			if strings.HasSuffix(route.Pattern, "/origins") { // an organizer can list only those that it has
+				must(boxoffice.Of(e).Integrations().SetOrigins(t.Context(), integration.Origins{VenueID: "hall", Origins: []string{"https://shop.example"}}))
 			}
 			call := func(venue string) (status int, code, text string) {
 				key, err := e.Access().Create(t.Context(), access.NewKey{Name: venue, Role: access.Shop, Venues: []string{venue}})
