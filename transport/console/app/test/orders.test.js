@@ -230,7 +230,8 @@ test('tickets are exchanged for another event, also if a step fails', async (t) 
   await clerk.inspect('orders-exchange');
 
   await clerk.page.route(/\/cancel$/, notNow);
-  await pressInVain(clerk, 'Exchange tickets');
+  await clerk.press('Exchange tickets');
+  await clerk.sees('Not now.');
   await clerk.sees('the old ones are not refunded yet');
   await clerk.page.unroute(/\/cancel$/);
   await clerk.press('Exchange tickets');
@@ -262,8 +263,7 @@ test('an exchange whose sale was not confirmed is finished, and not made again',
   const choices = await clerk.page.getByLabel('New seat for').count();
   await clerk.page.unrouteAll();
   await clerk.page.route(/\/v1\/bookings(\/.*\/preview)?$/, notNow);
-  await clerk.press('Exchange tickets');
-  await clerk.sees('Not now.');
+  await pressInVain(clerk, 'Exchange tickets');
   await clerk.page.unrouteAll();
   await clerk.press('Exchange tickets');
   await clerk.sees('Exchanged from');
