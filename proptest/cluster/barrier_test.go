@@ -10,10 +10,13 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/proptest/process"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // olderCluster is a cluster that is too old for a rolling upgrade, with an event in one of its two groups.
@@ -186,6 +189,12 @@ func TestNodeExitsFromAnUnfinishedUpgrade(t *testing.T) {
 	c.stop(left...)
 	c.startWith(process.Released(t), left...)
 	c.sellsAt(left[1])
+	c.Eventually(func() error {
+		v, err := c.Status(n)
+		isOlder := func(member engine.ClusterNode) bool { return member.NodeID != "n3" && member.Version < opcode.Oldest }
+		return process.Unless(err == nil && !slices.ContainsFunc(v.Nodes, isOlder), "the members are %+v: %v", v.Nodes, err)
+	})
+	c.AwaitApplied(left)
 
 	c.stop(n)
 	logged := n.LogSize()
