@@ -128,7 +128,7 @@ func (g *Group) voterIDs() []string { return g.servers().voters }
 
 // reconcile takes the next step towards the plan and describes it, or returns "" if nothing is left to do. The order of the steps
 // never weakens the group: add members as non-voters, promote wanted voters that have caught up, remove departed nodes, and
-// demote the others only once all wanted voters vote. A leader that is to be removed or demoted first hands over its leadership.
+// demote the others only once all wanted voters vote and follow. A leader that is to be removed or demoted first hands over its leadership.
 func (g *Group) reconcile(ctx context.Context, plan *wanted) (string, error) {
 	have := g.servers()
 	want := plan.voters[g.no]
@@ -157,11 +157,29 @@ func (g *Group) reconcile(ctx context.Context, plan *wanted) (string, error) {
 		return waitReason, nil
 	}
 	for _, id := range have.voters {
-		if !slices.Contains(want, id) {
-			return g.demote(ctx, plan, id)
+		if slices.Contains(want, id) {
+			continue
 		}
+		if behind := g.voterBehind(ctx, plan); behind != "" {
+			return "node " + id + " keeps its vote until node " + behind + " has caught up", nil
+		}
+		return g.demote(ctx, plan, id)
 	}
 	return "", nil
+}
+
+// voterBehind returns a wanted voter that does not follow this leader, or "". Such a node may not know the new voters, and
+// hashicorp/raft refuses its vote to a stranger. If an old voter were demoted, the loss of this leader could prevent every election.
+func (g *Group) voterBehind(ctx context.Context, plan *wanted) string {
+	for _, id := range plan.voters[g.no] {
+		if id == g.node.cfg.NodeID {
+			continue
+		}
+		if follows, _ := g.hasCaughtUp(ctx, plan, id); !follows {
+			return id
+		}
+	}
+	return ""
 }
 
 // nextToPromote returns a wanted voter that has caught up but has no vote yet. waitReason names one that is still catching up,
