@@ -104,8 +104,8 @@ func (s *sale) line() string {
 	return fmt.Sprintf("%s of %s for %s: paid %d, back %d, cancelled %v, %v", s.bookingID, s.holderID, s.eventID, s.paid, s.back, s.cancelled, places)
 }
 
-// auditSeats checks that the seat maps have exactly the ledger's places booked, and all others on sale. A seat that the ledger
-// has twice is missing once.
+// auditSeats checks that the seat maps have exactly the ledger's places booked, and all others on sale, or blocked at the
+// cancelled gala. A seat that the ledger has twice is missing once.
 func (b *books) auditSeats(f *faults) {
 	var got, want []string
 	for _, s := range b.ledger {
@@ -114,14 +114,23 @@ func (b *books) auditSeats(f *faults) {
 		}
 	}
 	for event, m := range b.maps {
+		isCancelled := event == galaNight.id()
+		unsold := "available"
+		if isCancelled {
+			unsold = "blocked"
+		}
 		for _, seat := range m.Seats {
-			if seat.Status != "available" {
+			if seat.Status != unsold {
 				got = append(got, event+" "+seat.SeatID+" "+seat.Status)
 			}
 		}
 		for _, a := range m.Areas {
 			got = append(got, slices.Repeat([]string{event + " " + a.AreaID + " booked"}, a.Booked)...)
-			if a.Free+a.Booked != a.Capacity {
+			left := a.Free
+			if isCancelled {
+				left = a.Blocked
+			}
+			if left+a.Booked != a.Capacity {
 				f.add("seat maps", "%s has lost places: %+v", event, a)
 			}
 		}

@@ -61,6 +61,6 @@ type seatStatus struct {
 }
 
 type areaStatus struct {
-	AreaID                       string `json:"area_id"`
-	Capacity, Free, Held, Booked int
+	AreaID                                string `json:"area_id"`
+	Capacity, Free, Held, Booked, Blocked int
 }
