@@ -142,6 +142,7 @@ func TestTornAppendIsDropped(t *testing.T) {
 	mustStore(t, log, testkit.Entries(3, 6, 240))
 	after, err := os.ReadFile(path)
 	noError(t, err, s.Close())
+	loseMark(t, dir)
 	const sectors = 4
 	for lost := 1; lost < 1<<sectors; lost++ {
 		torn := bytes.Clone(after)
@@ -170,6 +171,7 @@ func TestFlippedBitBeforeATornAppend(t *testing.T) {
 	noError(t, err)
 	data[bytes.Index(data, []byte("sold"))] ^= 1
 	clear(data[sectorBytes:])
+	loseMark(t, dir)
 	noError(t, os.WriteFile(path, data, 0o600))
 	if _, err := Open(dir, WAL, 0, false); !errors.Is(err, disk.ErrDamaged) {
 		t.Errorf("Open returns %v", err)

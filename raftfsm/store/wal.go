@@ -33,14 +33,14 @@ func (s *Stores) openWAL(dir string, segmentBytes int, readOnly bool, cfg storeC
 		return err
 	}
 	meta.files = files
-	filer := &walFiler{Filer: segment.NewFiler(dir, files), dir: dir, failed: &meta.failed, logger: cfg.logger}
+	filer := &walFiler{Filer: segment.NewFiler(dir, files), marker: &marker{dir: dir}, failed: &meta.failed, logger: cfg.logger}
 	w, err := wal.Open(dir, wal.WithMetaStore(meta), wal.WithSegmentFiler(filer), wal.WithSegmentSize(segmentBytes), wal.WithLogger(cfg.logger))
 	files.endTracking(err != nil)
 	if err != nil {
 		return errors.Join(err, meta.Close())
 	}
 	s.Log = &walLog{w, dir, meta, filer}
-	s.closers = append(s.closers, meta.Close, w.Close) // the log first, then its metadata
+	s.closers = append(s.closers, filer.marker.Close, meta.Close, w.Close) // the log first, then its metadata
 	return nil
 }
 

@@ -12,7 +12,7 @@ import (
 // walFiler is raft-wal's Filer, but remembers why Create failed, can seal a segment early for a Purger, and can postpone deletions.
 type walFiler struct {
 	*segment.Filer
-	dir       string
+	marker    *marker
 	logger    hclog.Logger
 	failed    *firstError
 	sealBelow atomic.Uint64 // a segment with a lower id is sealed by its next append
@@ -40,7 +40,7 @@ func (f *walFiler) RecoverTail(info types.SegmentInfo) (types.SegmentWriter, err
 	return &tailWriter{w, info.ID, f}, nil
 }
 
-// tailWriter notes the appends that have zeros, and can seal its segment before it is full. raft-wal has no call for the latter,
+// tailWriter marks each append, and can seal its segment before it is full. raft-wal has no call for the latter,
 // but begins a new segment whenever an append leaves the tail sealed.
 type tailWriter struct {
 	types.SegmentWriter
@@ -52,7 +52,7 @@ func (w *tailWriter) Append(entries []types.LogEntry) error {
 	if err := w.SegmentWriter.Append(entries); err != nil {
 		return err
 	}
-	err := noteZeros(w.filer.dir, w.id, entries)
+	err := w.filer.marker.mark(w.id, entries)
 	if err == nil && w.id < w.filer.sealBelow.Load() {
 		_, err = w.ForceSeal()
 	}

@@ -28,7 +28,7 @@ func isTorn(data []byte, start int) bool {
 		return false
 	}
 
-	// Earlier releases did not note entries with zeros of their own, so look for a single flipped bit too. It may have broken a
+	// Earlier releases did not mark entries with zeros of their own, so look for a single flipped bit too. It may have broken a
 	// frame's header, so besides the append that readAppend finds, the whole rest is tried as one append.
 	if _, end, _ := readAppend(data, start); end > 0 && hasFlippedBit(data[:end], start) {
 		return false

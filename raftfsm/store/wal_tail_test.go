@@ -42,7 +42,7 @@ func TestWALTornSeal(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(whole, meta), before, 0o600); err != nil { // the rotation never reached the metadata
 		t.Fatal(err)
 	}
-	noError(t, os.Remove(filepath.Join(whole, walDirName, syncedName))) // nor was the append noted
+	loseMark(t, whole)
 	next := filepath.Join(whole, walDirName, fmt.Sprintf("%020d-%016x.wal", 301, 1))
 	if err := os.Remove(next); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		t.Fatal(err)
@@ -84,6 +84,11 @@ func TestWALTornSeal(t *testing.T) {
 			}
 		})
 	}
+}
+
+// loseMark lets a log's last append look as if a power loss had interrupted it.
+func loseMark(t *testing.T, dir string) {
+	noError(t, os.Remove(filepath.Join(dir, walDirName, markName)))
 }
 
 // lastAppend is a closed log, whose last append has the entries 3 to 6 in the bytes from start to end of the file at path.
@@ -132,6 +137,7 @@ func (a lastAppend) wantRefusal(t *testing.T, what string, data []byte) {
 
 func TestCorruptLastAppendIsRefused(t *testing.T) {
 	a := newLastAppend(t, false)
+	loseMark(t, a.dir)
 	for at := a.start; at < a.end; at++ {
 		isNearHeader := at < a.start+2*walFrameHeader || at >= a.end-2*walFrameHeader
 		if !isNearHeader && at%7 != 0 {
@@ -170,7 +176,7 @@ func TestCorruptFrameHeaderIsNoTornAppend(t *testing.T) {
 
 func TestZerosInAnEntryExcuseNothingElse(t *testing.T) {
 	a := newLastAppend(t, true)
-	noError(t, os.Remove(filepath.Join(a.dir, walDirName, syncedName))) // as in the log of an earlier release
+	loseMark(t, a.dir) // as in the log of an earlier release
 	for what, at := range map[string]int{"the last entry": a.end - 100, "the checksum": a.end - 1} {
 		data := bytes.Clone(a.data)
 		data[at] ^= 3
@@ -204,12 +210,14 @@ func TestTornAppendWithZerosIsDropped(t *testing.T) {
 	wantRange(t, s.Log, 1, 6)
 }
 
-func TestOrdinaryAppendWritesOnlyItsSegment(t *testing.T) {
+func TestAcknowledgedAppendThatIsZeroedIsRefused(t *testing.T) {
 	a := newLastAppend(t, false)
-	files, err := os.ReadDir(filepath.Dir(a.path))
-	noError(t, err)
-	if len(files) != 2 {
-		t.Errorf("want one segment and the list of segments, got %v", files)
+	for what, lost := range map[string][2]int{
+		"a sector": {sectorBytes, 2 * sectorBytes}, "its end": {2 * sectorBytes, a.end}, "all of it": {a.start, a.end},
+	} {
+		data := bytes.Clone(a.data)
+		clear(data[lost[0]:lost[1]])
+		a.wantRefusal(t, what, data)
 	}
 }
 
@@ -222,6 +230,7 @@ func TestLostSectorBeforeATornAppendIsRefused(t *testing.T) {
 	mustStore(t, log, []*raft.Log{testkit.Entry(8, strings.Repeat("b", 4*sectorBytes))})
 	data, err := readSegment(a.path)
 	noError(t, err, s.Close())
+	loseMark(t, a.dir)
 	clear(data[(a.end/sectorBytes+2)*sectorBytes:][:sectorBytes])
 	a.wantRefusal(t, "a sector of entry 7", data[:len(data)/sectorBytes*sectorBytes-sectorBytes])
 }
@@ -249,6 +258,7 @@ func TestAppendThatIsCutShortIsTorn(t *testing.T) {
 
 func TestTornAppendIsKeptUntilAPurge(t *testing.T) {
 	a := newLastAppend(t, false)
+	loseMark(t, a.dir)
 	torn := a.data[:2*sectorBytes]
 	noError(t, os.WriteFile(a.path, torn, 0o600))
 	var logged bytes.Buffer

@@ -10,8 +10,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// tornDirName is the directory beside the segments that has a copy of each dropped append. A disk that has zeroed an acknowledged
-// sector leaves the same traces as a power loss, and the copy is then the only evidence.
+// tornDirName is the directory beside the segments that has a copy of each dropped append. If a disk loses a synced
+// sector in a power loss, the copy is the only evidence.
 const tornDirName = "torn"
 
 // dropTorn moves the torn append that begins at start from the segment at path to a file of its own, whose path it returns.

@@ -74,9 +74,15 @@ func (m *walMeta) verifySegment(dir string, info types.SegmentInfo) error {
 		return err
 	}
 
-	// The tail must be intact to its end, and a sealed segment up to its index.
+	synced, err := readMark(dir)
+	if err != nil {
+		return err
+	}
+
+	// The tail must be intact to its end and to its mark, and a sealed segment up to its index.
 	end, entries := intactAppends(data)
-	isIntact := end == len(data)
+	isMarked := synced.covers(info.ID, info.BaseIndex+entries)
+	isIntact := end == len(data) && !isMarked
 	if !isTail {
 		isIntact = uint64(end) > info.IndexStart
 	}
@@ -89,7 +95,7 @@ func (m *walMeta) verifySegment(dir string, info types.SegmentInfo) error {
 	}
 
 	// The tail's end is torn or corrupt.
-	if mayBeNoted(dir, info.ID, info.BaseIndex+entries) || !isTorn(data, end) {
+	if isMarked || !isTorn(data, end) {
 		if m.onCorruptEnd == nil {
 			return fmt.Errorf("%w, and may have been acknowledged. %s", corrupt, LostEndRemedy)
 		}
