@@ -268,6 +268,29 @@ func TestRestoreRepeatsRemovalsOfOrderDetails(t *testing.T) {
 	}
 }
 
+func TestRestoreRepeatsRemovalsFromAnOrderThatWasUnpaid(t *testing.T) {
+	r := newAccessRig(t)
+	h := hold(t, r.e, r.oldGuest.EventID, "A-1")
+	request := bookRequest(h, `{"method":"sandbox","outcome":"pending","delay_ms":50}`)
+	request.OrderDetails = engine.OrderDetails{Email: "ada@example.org", BuyerName: "Ada"}
+	wantIs(t, "the payment", errOf(r.e.Book(t.Context(), request)), engine.ErrPaymentPending)
+	cut := r.flush()
+	awaitBooking := func() (id string) {
+		enginetest.Eventually(t, "the booking", func() bool {
+			r.clock.Advance(time.Second)
+			enginetest.Drain(t, r.e)
+			id = must(r.e.HoldByID(t.Context(), h.HoldID))(t).BookingID
+			return id != ""
+		})
+		return id
+	}
+	r.change(engine.BookingChange{BookingID: awaitBooking(), Email: new("")})
+	r.flush()
+
+	r.restore(engine.BackupSource{Store: r.store, At: cut})
+	r.wantDetails("the restored order", awaitBooking(), engine.OrderDetails{BuyerName: "Ada"})
+}
+
 func TestRestoreKeepsOrderDetailsThatABackupNeverHad(t *testing.T) {
 	r := newAccessRig(t)
 	booking := r.sell("A-1", engine.OrderDetails{Email: "ada@example.org"})

@@ -109,6 +109,15 @@ func (o *Office) UnpaidCheckoutsOf(wanted func(event uint32) bool) (checkouts []
 	return checkouts
 }
 
+// ChangeUnpaidOrder changes a checkout's UnpaidOrder, which must exist. It is no command, so it is only for a state that is being
+// restored.
+func (o *Office) ChangeUnpaidOrder(checkout uint32, change *OrderChange) {
+	n := o.unpaid.byCheckout[checkout]
+	r := *o.unpaid.get(n)
+	r.Order = change.of(r.Order)
+	o.unpaid.put(o.gen, n, r)
+}
+
 // EraseUnpaidOrder removes the personal data from a checkout's UnpaidOrder. With keepReference, the reference and the accepted
 // terms stay, for a booking that may still be made.
 func (o *Office) EraseUnpaidOrder(checkout uint32, keepReference bool) {

@@ -13,13 +13,18 @@ import (
 // in the backup, and are found by comparing states. A detail that was replaced is not repeated: that is a change like any other,
 // and may be the reason for the restore.
 
-// Detail names one detail of a restored booking's order.
+// orderRef names the order of a booking, or else that of a checkout that has made no booking yet.
+type orderRef struct {
+	at                eventRef
+	booking, checkout uint32
+}
+
+// Detail names one detail of a restored order.
 type Detail struct {
-	at      eventRef
-	booking uint32
-	kind    detailKind
-	ticket  boxoffice.SeatName // of a ticketName, without the name
-	key     string             // of metadata
+	orderRef
+	kind   detailKind
+	ticket boxoffice.SeatName // of a ticketName, without the name
+	key    string             // of metadata
 }
 
 type detailKind uint8
@@ -32,7 +37,7 @@ const (
 	metadata
 )
 
-// MissingDetails returns the details of the restored bookings that the same bookings lack in one group of another state.
+// MissingDetails returns the details of the restored orders that their bookings lack in one group of another state.
 func MissingDetails(restored, other []machine.Machine, g int) (missing []Detail) {
 	own := restored[g].(*machine.Seats).Office
 	theirs := other[g].(*machine.Seats).Office
@@ -41,21 +46,40 @@ func MissingDetails(restored, other []machine.Machine, g int) (missing []Detail)
 			continue
 		}
 		at := eventRef{g, no}
-		bookings := min(own.Seats().Event(no).Bookings(), theirs.Seats().Event(no).Bookings())
-		for n := uint32(1); n <= bookings; n++ {
-			lacking := missingIn(theirs.Order(no, n).Order, own.Order(no, n).Order)
-			record := at.record(group.EraseBooking, n)
-			if len(lacking) == 0 || !own.Seats().BookingIsShown(no, n) || tagOf(own, record) != tagOf(theirs, record) {
-				continue
-			}
-			for _, d := range lacking {
-				d.at = at
-				d.booking = n
+		for n := uint32(1); n <= theirs.Seats().Event(no).Bookings(); n++ {
+			ref, order := restoredOrder(own, theirs, at, n)
+			for _, d := range missingIn(theirs.Order(no, n).Order, order) {
+				d.orderRef = ref
 				missing = append(missing, d)
 			}
 		}
 	}
 	return missing
+}
+
+// restoredOrder returns the order in own that is booking n in theirs, or an empty one.
+func restoredOrder(own, theirs *boxoffice.Office, at eventRef, n uint32) (_ orderRef, none boxoffice.Order) {
+	// Two clusters give the same numbers to different records after they have parted.
+	isShared := func(kind group.EraseKind, number uint32) bool {
+		record := at.record(kind, number)
+		return tagOf(own, record) == tagOf(theirs, record)
+	}
+	if own.Seats().BookingIsShown(at.event, n) && isShared(group.EraseBooking, n) {
+		return orderRef{at: at, booking: n}, own.Order(at.event, n).Order
+	}
+
+	// A late payment is booked with another hold, and a checkout that was forgotten loses its number.
+	b := theirs.Seats().Event(at.event).Booking(n)
+	checkout, found := own.Seats().CheckoutOf(at.event, b.Hold)
+	if !found || !isShared(group.EraseHold, b.Hold) {
+		checkout, found = own.Seats().Checkout(b.Checkout)
+		found = found && checkout.Event == at.event && isShared(group.EraseBooking, n)
+	}
+	unpaid := own.UnpaidOrder(checkout.Number)
+	if !found || unpaid == nil || !theirs.Seats().BookingIsShown(at.event, n) {
+		return orderRef{}, none
+	}
+	return orderRef{at: at, checkout: checkout.Number}, *unpaid
 }
 
 // missingIn returns the details of own that other lacks, without their booking.
@@ -84,22 +108,23 @@ func missingIn(other, own boxoffice.Order) (missing []Detail) {
 	return missing
 }
 
-// RemoveDetails removes details from a restored state. Those of one booking must be adjacent. It returns the number of bookings.
-func RemoveDetails(machines []machine.Machine, details []Detail) (bookings int, _ error) {
+// RemoveDetails removes details from a restored state. Those of one order must be adjacent. It returns the number of orders.
+func RemoveDetails(machines []machine.Machine, details []Detail) (orders int, _ error) {
 	r := newRestored(machines)
-	for len(details) > 0 {
-		first := details[0]
-		cmd := &boxoffice.ChangeOrder{Event: first.at.event, Booking: first.booking}
-		for len(details) > 0 && details[0].at == first.at && details[0].booking == first.booking {
+	for ; len(details) > 0; orders++ {
+		order := details[0].orderRef
+		cmd := &boxoffice.ChangeOrder{Event: order.at.event, Booking: order.booking}
+		for len(details) > 0 && details[0].orderRef == order {
 			details[0].removeBy(&cmd.Change)
 			details = details[1:]
 		}
-		if err := r.apply(first.at.group, cmd).Err; err != nil {
-			return bookings, fmt.Errorf("booking %d of event %d in group %d: %w", first.booking, first.at.event, first.at.group, err)
+		if order.checkout != 0 {
+			machines[order.at.group].(*machine.Seats).Office.ChangeUnpaidOrder(order.checkout, &cmd.Change)
+		} else if err := r.apply(order.at.group, cmd).Err; err != nil {
+			return orders, fmt.Errorf("booking %d of event %d in group %d: %w", order.booking, order.at.event, order.at.group, err)
 		}
-		bookings++
 	}
-	return bookings, nil
+	return orders, nil
 }
 
 // removeBy adds the detail to a change, which removes whatever it sets without a value.
