@@ -43,7 +43,7 @@ type CancelRequest struct {
 
 // CancelBooking cancels a booking or some of its tickets: the seats become available again, and their price is refunded.
 // It waits up to 10 s for the provider; PaymentStatus says whether the refund is done. Cancelling a booking or a night again
-// is not an error, but it is too late for WriteOff, Keep or KeepAll if the first cancellation had none: the error is then
+// is not an error, but it is too late for WriteOff, Keep or KeepAll if the first cancellation did less: the error is then
 // ErrBookingChanged. If the remaining tickets break a ticket rule, Booking.Warnings says so.
 //
 // Errors: *InvalidError (also for a part of a booking over events of different series, or of a table that is sold as a whole),
@@ -68,9 +68,9 @@ func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking,
 		return changeTickets(ctx, e, change, nil, op)
 	}
 
-	// Cancelling a whole booking is idempotent. If money is kept, this node computes the refund, so the command must be rebuilt
-	// if the booking changes first. A write-off is too, which explains its rejection.
-	op.Idempotent = true
+	// Cancelling a whole booking is idempotent, but its revision fits only once. If money is kept, this node computes the refund, so
+	// the command must be rebuilt if the booking changes first. A write-off is too, which explains its rejection.
+	op.Idempotent = r.IfRevision == ""
 	op.Optimistic = r.Keep != nil || r.KeepAll || r.WriteOff
 	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 		return cancelWhole(ctx, ref, change, key)
@@ -78,15 +78,23 @@ func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking,
 	return commit(ctx, ifRevision(ctx, op, booking, r.IfRevision))
 }
 
-func cancelWhole(ctx context.Context, ref *catalog.Event, change *bookings.Change, key inventory.Key) (command.Command, error) {
-	if change.Keep == nil && !change.KeepAll { // the log refunds all that is left, so the booking need not be read
-		return withWriteOff(ctx, ref, change, &shard.CancelSeats{Event: ref.No, Booking: change.Booking, Key: key})
+func cancelWhole(ctx context.Context, ref *catalog.Event, change *bookings.Change, key inventory.Key) (_ command.Command, err error) {
+	cmd := &shard.CancelSeats{Event: ref.No, Booking: change.Booking, Key: key}
+
+	// Otherwise the log refunds all that is left, so the booking need not be read.
+	keepsMoney := change.Keep != nil || change.KeepAll
+	if keepsMoney || change.IfRevision != "" {
+		cmd.IfStamp, err = stampOf(ctx, ref, change.Booking)
+		if err != nil {
+			return nil, err
+		}
 	}
-	plan, err := bookings.PlanCancellation(ctx, ref, txn.AsIs, change, key)
-	if err != nil {
-		return nil, err
+	if keepsMoney {
+		if _, err := bookings.PlanCancellation(ctx, ref, txn.AsIs, change, cmd); err != nil {
+			return nil, err
+		}
 	}
-	return withWriteOff(ctx, ref, change, plan.Command)
+	return withWriteOff(ctx, ref, change, cmd)
 }
 
 func (e *instance) findCancellation(ctx context.Context, r *CancelRequest) (ref *catalog.Event, change *bookings.Change, err error) {
@@ -122,7 +130,7 @@ func (eng *Engine) PreviewCancel(ctx context.Context, r CancelRequest) (ledger.P
 		}
 	}
 
-	plan, err := bookings.PlanCancellation(ctx, ref, txn.Fresh, change, inventory.Key{})
+	plan, err := bookings.PlanCancellation(ctx, ref, txn.Fresh, change, new(shard.CancelSeats))
 	if err == nil {
 		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return checkRevision(ctx, ref, change.Booking, r.IfRevision) })
 	}

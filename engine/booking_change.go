@@ -282,8 +282,8 @@ func keyFields(bookingID string, change *bookings.Change) ([]string, func(*catal
 
 // ifRevision adds the condition that the booking has this revision, unless it is empty. A retry still gets its first response.
 //
-// The revision is checked after op.Command has built the command. If the tickets change after the check, the log rejects the
-// outdated command, and op.Optimistic repeats both.
+// The revision is checked after op.Command has built the command, which has the revision of the tickets, or the booking's stamp. If
+// that changes after the check, the log rejects the outdated command, and op.Optimistic repeats both.
 func ifRevision[T any](ctx context.Context, op txn.Op[T], booking uint32, revision string) txn.Op[T] {
 	if revision != "" {
 		build := op.Command
@@ -294,6 +294,22 @@ func ifRevision[T any](ctx context.Context, op txn.Op[T], booking uint32, revisi
 		}
 	}
 	return op
+}
+
+// stampOf returns the booking's shard.State.Stamp, or 0 if the cluster has no stamps yet. It must be read before whatever a command
+// relies on.
+func stampOf(ctx context.Context, ref *catalog.Event, booking uint32) (stamp uint64, _ error) {
+	if !ref.Replicas.Supports(shard.StampVersion) {
+		return 0, nil
+	}
+	err := txn.Local(ctx, ref, func(v txn.View) error {
+		if !v.Seats().BookingIsShown(v.No, booking) {
+			return ErrUnknownBooking
+		}
+		stamp = v.Seats().Stamp(v.No, booking)
+		return nil
+	})
+	return stamp, err
 }
 
 func checkRevision(ctx context.Context, ref *catalog.Event, booking uint32, revision string) error {

@@ -68,6 +68,9 @@ func (eng *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking,
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			nameable, err := tickets.Nameable(ctx, ref, n)
 			cmd.Key = key
+			if err == nil && r.IfRevision != "" {
+				cmd.IfStamp, err = stampOf(ctx, ref, n)
+			}
 			if err == nil {
 				change.Order, err = billing.ConvertOrder(ctx, e.catalog, &details, nameable)
 			}

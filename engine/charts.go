@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
@@ -58,7 +59,20 @@ func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart)
 		return info, false, err
 	}
 	cmd.Sum = sum
-	created, err = e.charts.Put(ctx, cmd, uint32(c.Seats()), canonical)
+	put := func() (err error) {
+		created, err = e.charts.Put(ctx, cmd, uint32(c.Seats()), canonical)
+		return err
+	}
+	if precondition := serving.PreconditionFrom(ctx); precondition != nil && !cmd.Conditional {
+		cmd.Conditional = true
+		noteVersion := func() error {
+			const directoryGroup = 0
+			return e.replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { cmd.If, _ = d.ChartNamed(chartID) })
+		}
+		err = precondition.Swap(noteVersion, put, ErrChartReplaced)
+	} else {
+		err = put()
+	}
 	return chartInfo(chartID, c, sum), created, catalog.ForeignChart(err)
 }
 

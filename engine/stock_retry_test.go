@@ -3,9 +3,12 @@ package engine_test
 import (
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -304,6 +307,61 @@ func TestFeeThatARefundOvertakesIsRefused(t *testing.T) {
 	id := book(t, n.Engine, hold(t, n.Engine, n.ids[0], "101")).BookingID
 	refund := func() { must(n.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id}))(t) }
 	wantIs(t, "the fee", n.CancelOver(t.Context(), engine.CancelRequest{BookingID: id, Keep: new(euros(10_00))}, refund), engine.ErrBookingChanged)
+}
+
+func TestKeepingAllOfAPartlyRefundedBookingIsRefused(t *testing.T) {
+	t.Parallel()
+	e, shop, _, _ := openPricedShop(t)
+	ctx := t.Context()
+	sell := func() string {
+		return book(t, e, must(shop.Hold(ctx, "", "ada", engine.Counts{"cap": 2}))(t)).BookingID
+	}
+	all := engine.CancelRequest{BookingID: sell(), KeepAll: true}
+	must(e.CancelBooking(ctx, engine.CancelRequest{BookingID: all.BookingID, Keep: new(euros(1_00))}))(t)
+	wantIs(t, "all after a fee", errOf(e.CancelBooking(ctx, all)), engine.ErrBookingChanged)
+
+	all.BookingID = sell()
+	must(e.CancelBooking(ctx, engine.CancelRequest{BookingID: all.BookingID, Counts: engine.Counts{"cap": 1}, IdempotencyKey: "one"}))(t)
+	for range 2 { // the refund was for the other cap
+		must(e.CancelBooking(ctx, all))(t)
+	}
+}
+
+func TestCancellationThatAChangeOvertakesIsRebuilt(t *testing.T) {
+	t.Parallel()
+	n := openInn(t, 4, nil)
+	ctx := t.Context()
+	for i, r := range []engine.CancelRequest{{KeepAll: true}, {IfRevision: "any"}} {
+		r.BookingID = book(t, n.Engine, claim(t, n.Engine, n.stay(2*i, 2*i+1, "101"))).BookingID
+		dropNight := func() {
+			must(n.CancelBooking(ctx, engine.CancelRequest{BookingID: r.BookingID, EventIDs: []string{n.ids[2*i+1]}}))(t)
+		}
+		wantIs(t, "the overtaken command", n.CancelOver(ctx, r, dropNight), engine.ErrBookingChanged)
+	}
+}
+
+func TestOneOfConcurrentChangesPassesItsRevision(t *testing.T) {
+	t.Parallel()
+	n := openInn(t, 1, nil)
+	ctx := t.Context()
+	id := book(t, n.Engine, hold(t, n.Engine, n.ids[0], "101")).BookingID
+	for round := range 10 {
+		seen := must(n.BookingByID(ctx, id))(t)
+		var passed atomic.Int32
+		var clerks sync.WaitGroup
+		for clerk := range 8 {
+			clerks.Go(func() {
+				_, err := n.ChangeBooking(ctx, engine.BookingChange{BookingID: id, BuyerName: new(fmt.Sprint("Ada ", round, clerk)), IfRevision: seen.Revision()})
+				if err == nil {
+					passed.Add(1)
+				} else if !errors.Is(err, engine.ErrBookingChanged) {
+					t.Error(err)
+				}
+			})
+		}
+		clerks.Wait()
+		n.same("the changes that pass", int(passed.Load()), 1)
+	}
 }
 
 func TestFeeOfARefundedNightIsRefused(t *testing.T) {

@@ -21,15 +21,20 @@ type CancelSeats struct {
 	// KeepByNight divides Keep among the nights of a bundle that is cancelled as a whole. Without it, Keep is taken from the nights
 	// in their order.
 	KeepByNight []int64
+	IfStamp     uint64 // unless 0, the State.Stamp that the booking must have
 }
 
 var (
 	opCancelSeats   = opcode.Define[CancelSeats](opcode.Op{Number: 30, Since: 4})
 	opCancelAndKeep = opcode.Define[CancelSeats](opcode.Op{Number: 145, Since: TicketsVersion})
 	opCancelNights  = opcode.Define[CancelSeats](opcode.Op{Number: 250, Since: OriginsVersion})
+	opCancelIfStamp = opcode.Define[CancelSeats](opcode.Op{Number: 128, Since: StampVersion})
 )
 
 func (c *CancelSeats) Op() *opcode.Op {
+	if c.IfStamp != 0 {
+		return opCancelIfStamp
+	}
 	if len(c.KeepByNight) > 0 {
 		return opCancelNights
 	}
@@ -54,14 +59,17 @@ func (c *CancelSeats) Fields(f *fields.Fields) {
 		fields.FixedList(f, fields.Len8, &c.KeepByNight, MaxItems, fields.Fixed64)
 		f.Require(len(c.KeepByNight) > 0, "no night keeps money")
 	}
+	if f.Variant() == opCancelIfStamp.Number {
+		fields.Fixed64(f, &c.Keep)
+		fields.FixedList(f, fields.Len8, &c.KeepByNight, MaxItems, fields.Fixed64)
+		fields.Fixed64(f, &c.IfStamp)
+		f.Require(c.IfStamp != 0, "the stamp is 0")
+	}
 	keyField(f, &c.Key)
 	f.Require(len(c.Seats) <= seating.MaxSeatsPerHold, "the cancellation has too many seats")
 }
 
-// lateKeepVersion is the cluster version from which a cancelled booking rejects CancelSeats.Keep, instead of ignoring it.
-const lateKeepVersion = 20
-
-// apply cancels a bundle only as a whole. Cancelling a whole booking is idempotent, unless it keeps money: the error is then
+// apply cancels a bundle only as a whole. Cancelling a whole booking is idempotent. The error for an outdated IfStamp is
 // ErrBookingChanged. out.Number is the booking, and out.Checkout is the state of the checkout that refunds the money, or 0.
 func (c *CancelSeats) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, &c.Key, out)
@@ -77,16 +85,13 @@ func (c *CancelSeats) apply(s *State, now int64, out *Result) {
 	}
 
 	left, err := s.seatsKept(e, c)
-	if err != nil {
+	if err := cmp.Or(s.RefuseStamp(c.Event, c.Booking, c.IfStamp), err); err != nil {
 		out.Err = err
 		return
 	}
 	if e.Booking(c.Booking).State == inventory.BookingBooked {
 		s.beginFeed()
 		s.cancelSeats(now, c, left)
-	} else if c.Keep > 0 && s.version >= lateKeepVersion {
-		out.Err = inventory.ErrBookingChanged
-		return
 	}
 
 	e = s.at(c.Event)

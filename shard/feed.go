@@ -99,6 +99,21 @@ func (s *State) bookedTogether(e *inventory.Event, n uint32) []Part {
 	return []Part{{Event: e.No(), Booking: n}}
 }
 
+// StampVersion is the cluster version from which a command can require a Stamp, or the sum of a venue's profile.
+const StampVersion = 20
+
+// Stamp returns a number, never 0, that grows with each change of a booking in the feed. A command with the stamp that its author
+// has read is rejected if another change has come first. The record must be the booking's first. Read-only.
+func (s *State) Stamp(event, booking uint32) uint64 { return s.at(event).Booking(booking).Seq + 1 }
+
+// RefuseStamp returns ErrBookingChanged unless stamp is 0 or the booking's Stamp. Read-only.
+func (s *State) RefuseStamp(event, booking uint32, stamp uint64) error {
+	if stamp != 0 && stamp != s.Stamp(event, booking) {
+		return inventory.ErrBookingChanged
+	}
+	return nil
+}
+
 // feedEnd returns the Seq of the newest change or, before the feed has begun, the Seq that beginFeed would reach.
 func (s *State) feedEnd() uint64 {
 	if s.feed.begun {

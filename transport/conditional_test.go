@@ -2,7 +2,10 @@ package transport
 
 import (
 	"errors"
+	"fmt"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -43,6 +46,33 @@ func TestConditionalWrites(t *testing.T) {
 	h.put("/v1/charts/new", other, "If-Match: *").fails(412, "precondition_failed")
 	h.put("/v1/charts/hall", other, "If-Match: "+tag).is(201)
 	h.put("/v1/charts/hall", string(hallChart(4).Encode()), "If-Match: "+tag).fails(412, "precondition_failed")
+}
+
+func TestOneOfConcurrentWritesPassesIfMatch(t *testing.T) {
+	h := newServer(t)
+	bodies := map[string]func(n int) string{
+		"/v1/charts/hall": func(n int) string { return string(hallChart(100 + n).Encode()) },
+		"/v1/venues/hall": func(n int) string { return fmt.Sprintf(`{"name":"Hall %d"}`, n) },
+	}
+	const rounds, editors = 3, 6
+	for path, body := range bodies {
+		for round := range rounds {
+			condition := "If-Match: " + h.get(path).is(200).header.Get("ETag")
+			var refused atomic.Int32
+			var writes sync.WaitGroup
+			for editor := range editors {
+				writes.Go(func() {
+					if h.put(path, body(round*editors+editor), condition).status == 412 {
+						refused.Add(1)
+					}
+				})
+			}
+			writes.Wait()
+			if refused.Load() != editors-1 {
+				t.Errorf("%s: %d of %d writes with one ETag are refused", path, refused.Load(), editors)
+			}
+		}
+	}
 }
 
 func TestAFailedConditionDoesNotDenyAnEarlierAttempt(t *testing.T) {

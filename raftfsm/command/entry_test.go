@@ -265,6 +265,10 @@ func everyCommand() []Envelope {
 		{Cmd: &directory.PutCreations{List: []directory.Creation{{Creator: 1, Made: 1 << 60}}}},
 		{Cmd: &directory.EndAccess{Kind: directory.OfStaff, ID: "stf_a", Cascade: true, Caller: 1 << 60}},
 		{Cmd: &directory.Isolate{Provisional: true, CopiedAt: 1 << 40}},
+		{Cmd: &shard.CancelSeats{Event: 1, Booking: 2, Keep: 3, KeepByNight: []int64{1, 2}, IfStamp: 4, Key: key}},
+		{Cmd: &boxoffice.WriteOff{Whole: &shard.CancelSeats{Event: 1, Booking: 2, IfStamp: 3}}},
+		{Cmd: &boxoffice.ChangeOrder{Event: 1, Booking: 2, IfStamp: 3}},
+		{Cmd: &directory.SetProfile{Profile: directory.Profile{Venue: "hall", Details: "{}"}, SetDetails: true, If: [32]byte{1}}},
 	}
 }
 

@@ -1,6 +1,7 @@
 package directory
 
 import (
+	"crypto/sha256"
 	"slices"
 	"strings"
 
@@ -25,6 +26,9 @@ type Profile struct {
 	Logo    string // a picture's file
 }
 
+// Sum identifies the profile's content.
+func (p *Profile) Sum() [sha256.Size]byte { return sha256.Sum256([]byte(p.Details + "\x00" + p.Logo)) }
+
 // Profiles returns all profiles, sorted by venue. The caller must not change them.
 func (d *Directory) Profiles() []*Profile { return d.profiles }
 
@@ -44,11 +48,23 @@ func (d *Directory) findProfile(venue string) (at int, known bool) {
 type SetProfile struct {
 	Profile
 	SetDetails, SetLogo bool
+	// If, unless zero, is the Sum that the profile must have, if the command changes it. Otherwise the error is ErrConflict.
+	If [sha256.Size]byte
 }
 
-var opSetProfile = opcode.Define[SetProfile](opcode.Op{Number: 214, Since: shard.GuestVersion})
+var (
+	opSetProfile   = opcode.Define[SetProfile](opcode.Op{Number: 214, Since: shard.GuestVersion})
+	opSetProfileIf = opcode.Define[SetProfile](opcode.Op{Number: 129, Since: shard.StampVersion})
+)
 
-func (*SetProfile) Op() *opcode.Op { return opSetProfile }
+func (c *SetProfile) isConditional() bool { return c.If != [sha256.Size]byte{} }
+
+func (c *SetProfile) Op() *opcode.Op {
+	if c.isConditional() {
+		return opSetProfileIf
+	}
+	return opSetProfile
+}
 
 // Fields encodes or decodes the command.
 func (c *SetProfile) Fields(f *fields.Fields) {
@@ -56,15 +72,24 @@ func (c *SetProfile) Fields(f *fields.Fields) {
 	fields.Blob(f, fields.Len16, &c.Details, MaxProfileDetails)
 	fields.Blob(f, fields.Len16, &c.Logo, MaxLogo)
 	f.Flags(&c.SetDetails, &c.SetLogo)
+	if f.Variant() == opSetProfileIf.Number {
+		f.Array(c.If[:])
+		f.Require(c.isConditional(), "the sum is zero")
+	}
 }
 
 func (c *SetProfile) apply(d *Directory, _ int64, out *shard.Result) {
-	p := d.Profile(c.Venue)
+	old := d.Profile(c.Venue)
+	p := old
 	if c.SetDetails {
 		p.Details = c.Details
 	}
 	if c.SetLogo {
 		p.Logo = c.Logo
+	}
+	if c.isConditional() && p != old && old.Sum() != c.If {
+		out.Err = ErrConflict
+		return
 	}
 
 	// A snapshot in progress may still read the old list.

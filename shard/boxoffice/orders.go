@@ -78,11 +78,20 @@ type ChangeOrder struct {
 	Event, Booking uint32
 	Change         OrderChange
 	Key            inventory.Key
+	IfStamp        uint64 // as in shard.CancelSeats
 }
 
 var opChangeOrder = opcode.Define[ChangeOrder](opcode.Op{Number: 21, Since: 8, Office: true})
 
 func (*ChangeOrder) Op() *opcode.Op { return opChangeOrder }
+
+// MinVersion implements [opcode.Versioned].
+func (c *ChangeOrder) MinVersion() uint32 {
+	if c.IfStamp != 0 {
+		return shard.StampVersion
+	}
+	return 0
+}
 
 // Fields implements [fields.Value].
 func (c *ChangeOrder) Fields(f *fields.Fields) {
@@ -92,6 +101,7 @@ func (c *ChangeOrder) Fields(f *fields.Fields) {
 	key(f, &c.Key)
 	f.Bool(&c.Change.SetBuyerName)
 	f.Text(&c.Change.Order.BuyerName, MaxOrderName)
+	f.U64(&c.IfStamp)
 }
 
 // apply updates the order, and tells the feed only if that has changed it.
@@ -99,6 +109,9 @@ func (c *ChangeOrder) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		if !o.seats.BookingIsShown(c.Event, c.Booking) {
 			out.Err = inventory.ErrUnknownBooking
+			return
+		}
+		if out.Err = o.seats.RefuseStamp(c.Event, c.Booking, c.IfStamp); out.Err != nil {
 			return
 		}
 		old := o.read(c.Event).orders.of(c.Booking)

@@ -24,6 +24,14 @@ var opWriteOff = opcode.Define[WriteOff](opcode.Op{Number: 123, Since: StockVers
 
 func (*WriteOff) Op() *opcode.Op { return opWriteOff }
 
+// MinVersion implements [opcode.Versioned].
+func (c *WriteOff) MinVersion() uint32 {
+	if c.Whole != nil && c.Whole.IfStamp != 0 {
+		return shard.StampVersion
+	}
+	return 0
+}
+
 // RequestKey implements [shard.Keyed].
 func (c *WriteOff) RequestKey() (uint32, *inventory.Key) {
 	event, _, key := c.Subject()
@@ -60,6 +68,9 @@ func (c *WriteOff) Fields(f *fields.Fields) {
 	})
 	f.Text(&c.Reason, inventory.MaxReasonLen)
 	f.Text(&c.By, shard.MaxByLen)
+	if c.Whole != nil {
+		f.U64(&c.Whole.IfStamp)
+	}
 }
 
 // WrittenOffVersion is the cluster version from which a booking remembers that a WriteOff has ended it.

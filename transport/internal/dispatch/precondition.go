@@ -7,11 +7,25 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
 // A write with If-Match (RFC 9110, 13.1.1) is applied only if the header is "*", or lists the ETag that a GET of the same path
 // would return now.
+
+func (r *Request) checkCondition() error {
+	if !r.conditional || r.Header.Values("If-Match") == nil {
+		return nil
+	}
+	check := func() error {
+		err := r.checkIfMatch()
+		r.mayRepeat = err != nil && r.mayBeRetry()
+		return err
+	}
+	r.ctx = serving.WithPrecondition(r.Context(), check)
+	return check()
+}
 
 func (r *Request) checkIfMatch() error {
 	values := r.Header.Values("If-Match")

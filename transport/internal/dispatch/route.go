@@ -101,15 +101,6 @@ func (r *Request) beforeCall() error {
 	return r.beginAttempt()
 }
 
-func (r *Request) checkCondition() error {
-	if !r.conditional {
-		return nil
-	}
-	err := r.checkIfMatch()
-	r.mayRepeat = err != nil && r.mayBeRetry()
-	return err
-}
-
 // Route is one call that clients can make. Only Define, Public, Files and Relayed make routes.
 type Route struct {
 	Method  string

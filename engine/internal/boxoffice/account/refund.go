@@ -58,22 +58,25 @@ func (b *Booking) Cancel(c Cancellation) (Refund, error) {
 // RefuseLateKeep rejects keeping money of a booking that is cancelled, or of these nights, which have ended. If their cancellation
 // has kept what c asks for, c is taken for its retry.
 func (b *Booking) RefuseLateKeep(c Cancellation, nights ...int) error {
-	var kept, refunded int64
+	// A cancellation records what it keeps before what it refunds. So an earlier refund of a night is for other tickets.
+	var kept int64
+	endsWithRefund := make(map[uint8]bool)
 	for _, r := range b.Journal {
 		endedBooking := b.Sale().Cancelled && r.At >= b.Sale().CancelledAt
 		if !endedBooking && !slices.Contains(nights, int(r.Night)) {
 			continue
 		}
-		switch r.Kind {
-		case shard.JournalKept:
+		switch {
+		case r.Kind == shard.JournalKept:
 			kept += r.Amount
-		case shard.JournalRefund:
-			refunded += r.Amount
+			delete(endsWithRefund, r.Night)
+		case r.Kind == shard.JournalRefund && r.Reason == shard.RefundForCancellation && r.Amount > 0:
+			endsWithRefund[r.Night] = true
 		}
 	}
 
 	wantsMore := c.Keep != nil && c.Keep.Amount > kept
-	wantsRefund := c.KeepAll && kept == 0 && refunded > 0
+	wantsRefund := c.KeepAll && len(endsWithRefund) > 0
 	if !wantsMore && !wantsRefund {
 		return nil
 	}

@@ -140,8 +140,8 @@ func (r *Change) refundNights(plan *PlannedChange) error {
 }
 
 // PlanCancellation works out the cancellation of a whole booking, whose nights may be in several groups. It uses only r.Booking,
-// r.Keep and r.KeepAll. The errors are ErrUnknownBooking, *engine.InvalidError, and those of a read.
-func PlanCancellation(ctx context.Context, ref *catalog.Event, reader txn.Reader, r *Change, key inventory.Key) (*PlannedChange, error) {
+// r.Keep and r.KeepAll, and writes the money to keep into cmd. The errors are ErrUnknownBooking, *engine.InvalidError, and those of a read.
+func PlanCancellation(ctx context.Context, ref *catalog.Event, reader txn.Reader, r *Change, cmd *shard.CancelSeats) (*PlannedChange, error) {
 	whole, err := billing.Read(ctx, ref, r.Booking, reader, nil)
 	if err != nil {
 		return nil, err
@@ -155,7 +155,6 @@ func PlanCancellation(ctx context.Context, ref *catalog.Event, reader txn.Reader
 		return nil, err
 	}
 
-	cmd := &shard.CancelSeats{Event: ref.No, Booking: r.Booking, Key: key}
 	kept, byNight := refund.KeptOfRest()
 	cmd.Keep = kept
 	if kept > 0 && len(byNight) > 1 {

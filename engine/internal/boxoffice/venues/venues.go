@@ -12,7 +12,9 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/picture"
 	"github.com/usherhq/usher/engine/venue"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -59,8 +61,21 @@ func SetLogo(ctx context.Context, set *replicas.Set, venueID string, file []byte
 	return store(ctx, set, &directory.SetProfile{Venue: venueID, Logo: string(file), SetLogo: true})
 }
 
-// store explains ErrBadRequest, which means that the directory is full.
 func store(ctx context.Context, set *replicas.Set, c *directory.SetProfile) error {
+	precondition := serving.PreconditionFrom(ctx)
+	if precondition == nil || !set.Supports(shard.StampVersion) {
+		return commit(ctx, set, c)
+	}
+	noteVersion := func() error {
+		stored, err := load(set, c.Venue)
+		c.If = stored.Sum()
+		return err
+	}
+	return precondition.Swap(noteVersion, func() error { return commit(ctx, set, c) }, directory.ErrConflict)
+}
+
+// commit explains ErrBadRequest, which means that the directory is full.
+func commit(ctx context.Context, set *replicas.Set, c *directory.SetProfile) error {
 	_, err := set.Commit(ctx, directoryGroup, c)
 	if errors.Is(err, inventory.ErrBadRequest) {
 		return input.Invalid("venue_id", "cannot get a profile, because %d venues already have one", directory.MaxProfiles)
