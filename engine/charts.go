@@ -11,7 +11,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
@@ -63,15 +62,15 @@ func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart)
 		created, err = e.charts.Put(ctx, cmd, uint32(c.Seats()), canonical)
 		return err
 	}
-	if precondition := serving.PreconditionFrom(ctx); precondition != nil && !cmd.Conditional {
+	requireVersion := func() error {
+		const directoryGroup = 0
 		cmd.Conditional = true
-		noteVersion := func() error {
-			const directoryGroup = 0
-			return e.replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { cmd.If, _ = d.ChartNamed(chartID) })
-		}
-		err = precondition.Swap(noteVersion, put, ErrChartReplaced)
-	} else {
+		return e.replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { cmd.If, _ = d.ChartNamed(chartID) })
+	}
+	if cmd.Conditional {
 		err = put()
+	} else {
+		err = txn.Swap(ctx, requireVersion, put, ErrChartReplaced)
 	}
 	return chartInfo(chartID, c, sum), created, catalog.ForeignChart(err)
 }

@@ -200,8 +200,8 @@ tags:
     changed, and the response is 409 [`booking_changed`](/docs/api/errors#booking_changed). The progress of a payment or a refund does not
     count. A retry with the same `Idempotency-Key` still gets its first response.
 
-    The check and the change are atomic against other changes of the tickets, if the request is a move or names tickets. Otherwise the
-    check comes just before the change, so two requests that are in flight together can both pass it.
+    The check and the change are atomic, so no request overwrites details or changes tickets that its sender has not seen. A check-in
+    at the same moment can count as later, like one from an offline scanner.
 
     ## The ledger
 

@@ -136,16 +136,16 @@ info:
     ## Conditional writes
 
     A write with an `If-Match` header is applied only if the header has the `ETag` that `GET` returns for the same path, or is `*`.
-    Otherwise the response is 412 [`precondition_failed`](/docs/api/errors#precondition_failed). Events and charts have an `ETag`;
+    Otherwise the response is 412 [`precondition_failed`](/docs/api/errors#precondition_failed). Events, charts and venues have an `ETag`;
     holds, bookings and waiting rooms have none, so only `*` matches them.
 
     The retry of a write that was applied can fail this check, because the write has changed the `ETag`. So the 412 has the `outcome`
     `unknown` if the request has an `Idempotency-Key`, or is a `PUT` or `DELETE` of an event or a chart. Read the resource to find out.
     The exception is a change of an event, whose retry with the same key gets the first response.
 
-    For a change of an event, the check is atomic with the write. But an event's `ETag` changes with every hold, so during a sale
-    send `if_version` instead, which depends only on the settings. For other writes, the check comes just before the write, so two
-    concurrent writes can both pass it.
+    For a change of an event, and for a write of a chart, a venue's profile or its logo, the check is atomic with the write. A deletion of
+    an event or a chart also removes a change that is made at the same moment. An event's `ETag` changes with every hold, so during a sale
+    send `if_version` instead, which depends only on the settings.
 
     ## Read consistency
 

@@ -10,9 +10,9 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/internal/picture"
 	"github.com/usherhq/usher/engine/venue"
-	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
@@ -62,16 +62,14 @@ func SetLogo(ctx context.Context, set *replicas.Set, venueID string, file []byte
 }
 
 func store(ctx context.Context, set *replicas.Set, c *directory.SetProfile) error {
-	precondition := serving.PreconditionFrom(ctx)
-	if precondition == nil || !set.Supports(shard.StampVersion) {
-		return commit(ctx, set, c)
-	}
-	noteVersion := func() error {
+	requireVersion := func() error {
 		stored, err := load(set, c.Venue)
-		c.If = stored.Sum()
+		if set.Supports(shard.StampVersion) {
+			c.If = stored.Sum()
+		}
 		return err
 	}
-	return precondition.Swap(noteVersion, func() error { return commit(ctx, set, c) }, directory.ErrConflict)
+	return txn.Swap(ctx, requireVersion, func() error { return commit(ctx, set, c) }, directory.ErrConflict)
 }
 
 // commit explains ErrBadRequest, which means that the directory is full.
