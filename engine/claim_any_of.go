@@ -88,7 +88,10 @@ func (c *claim) replayAnyItem(ctx context.Context, h *Hold) (found bool, _ error
 	for round := range anyOfRounds {
 		for i := range c.parts {
 			request := c.requestOfTry(round, i)
-			hasResult := request.Recall(&res)
+			hasResult, err := request.Recall(&res)
+			if err != nil {
+				return false, err
+			}
 			if !hasResult || res.Err == ErrRemembered {
 				continue
 			}

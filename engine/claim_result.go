@@ -182,7 +182,7 @@ func (c *claim) replayOr(ctx context.Context, cause error, h *Hold) error {
 		return cause
 	}
 	if c.anyOf && !c.inOneGroup() {
-		if found, err := c.replayAnyItem(ctx, h); found {
+		if found, err := c.replayAnyItem(ctx, h); found || err != nil {
 			return err
 		}
 		return cause

@@ -255,9 +255,8 @@ func (m *importer) rejected(ctx context.Context, item *importing, cause error) I
 		return result
 	}
 
-	// If the read fails, the item stays failed.
 	item.booking.Order = order
-	_ = txn.Local(ctx, item.nights[0], func(v txn.View) error {
+	err = txn.Local(ctx, item.nights[0], func(v txn.View) error {
 		known := v.Office.Known(v.No, &item.booking)
 		if known.Booking == 0 {
 			return nil
@@ -268,6 +267,9 @@ func (m *importer) rejected(ctx context.Context, item *importing, cause error) I
 		}
 		return nil
 	})
+	if err != nil { // the item may have been imported, so cause must not be its verdict
+		result.Err = err
+	}
 	return result
 }
 

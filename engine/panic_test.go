@@ -165,3 +165,16 @@ func TestHaltedReplicaDoesNotGuessWhyASaleIsOver(t *testing.T) {
 	haltGroupOf(t, e, id)
 	wantErr(t, "a halted replica", engine.SaleOver(ref), engine.ErrHalted, engine.OutcomeNotApplied)
 }
+
+// A halted replica cannot tell that an earlier attempt was granted.
+func TestHaltedGroupRejectsNoRetry(t *testing.T) {
+	t.Parallel()
+	e, event := open(t, engine.Config{Groups: 1})
+	request := keyed(engine.HoldRequest{EventID: event, SeatIDs: []string{"A-1"}, HolderID: "ada"})
+	claim(t, e, request)
+	must(e.ChangeEvent(t.Context(), addRoom(event, nil)))(t)
+	claim(t, e, request)
+
+	wantIs(t, "the halt", e.Halt(t.Context(), 1), engine.ErrHalted)
+	wantIs(t, "the retry", errOf(e.Hold(t.Context(), request)), engine.ErrHalted)
+}

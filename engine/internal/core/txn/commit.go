@@ -134,8 +134,8 @@ func (op *Op[T]) build(request *Request) (plan, error) {
 		// Other operations leave it to the log to recognize a retry. An optimistic one must do so before its checks, because the
 		// first attempt may have changed what they read.
 		var earlier shard.Result
-		if request.Recall(&earlier) {
-			return plan{isRetry: true, earlierResult: earlier}, nil
+		if known, err := request.Recall(&earlier); known || err != nil {
+			return plan{isRetry: known, earlierResult: earlier}, err
 		}
 
 		if op.IfVersion != 0 && op.IfVersion != request.Event.Version {

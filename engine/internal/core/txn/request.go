@@ -47,17 +47,17 @@ func (r *Request) proposal(cmd command.Command) *propose.Request {
 }
 
 // Recall reports whether this replica has a result for the request's key, and if so writes it to result. If the key was used for
-// another request, that result is ErrIdempotencyMismatch.
-func (r *Request) Recall(result *shard.Result) (known bool) {
+// another request, that result is ErrIdempotencyMismatch. A halted replica cannot tell, and returns an error.
+func (r *Request) Recall(result *shard.Result) (known bool, _ error) {
 	if r.Key.IsZero() {
-		return false
+		return false, nil
 	}
 	group := r.Event.Replicas.Reader(r.Event.Group)
-	_ = group.View(func(state *shard.State) { // a stopped replica fails the next step
+	err := group.View(func(state *shard.State) {
 		key := state.KnownKey(group.Now(), r.Event.No, r.Key, r.Former)
 		known = state.Recall(group.Now(), r.Event.No, &key, result)
 	})
-	return known
+	return known, err
 }
 
 // AgreeOnResult decides the response after an attempt has failed with cause. It returns the result of another attempt if there is
@@ -70,10 +70,17 @@ func (r *Request) AgreeOnResult(ctx context.Context, cause error) (result shard.
 		return result, cause
 	}
 
+	isRemembered := errors.Is(cause, inventory.ErrRemembered)
+	known := false
+	if !isRemembered {
+		known, err = r.Recall(&result)
+	}
 	switch {
-	case errors.Is(cause, inventory.ErrRemembered):
+	case err != nil:
+		return result, err
+	case isRemembered:
 		result.Err = inventory.ErrRemembered
-	case r.Recall(&result):
+	case known:
 		// Another attempt's result prevails, with one exception. Before cluster version 16, the fingerprint was a hash of seat
 		// numbers, which cannot be computed again once the chart lacks one of the seats. A mismatch then proves nothing.
 		if result.Err == inventory.ErrIdempotencyMismatch && r.unresolved {
