@@ -127,7 +127,7 @@ export { newKey } from './client/backoff.js';
  * @typedef {object} PackedSeats
  * @property {Uint8Array} packed  for `new PackedMap(n, packed)`
  * @property {number} version
- * @property {string} epoch       the epoch of `version`; it changes after a restore from a backup
+ * @property {string} epoch       the epoch of `version`; a restore, another chart or a cancellation changes it
  * @property {string} etag        for the option `etag` of the next call
  * @property {number} stale       for how many seconds the server has had no contact with the cluster's leader, else 0
  *

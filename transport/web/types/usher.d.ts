@@ -9395,7 +9395,7 @@ export type EventHandlers = {
 export type Snapshot = {
 	event_id: string;
 	/**
-	 * the epoch of `version`; it changes after a restore from a backup
+	 * the epoch of `version`; a restore, another chart or a cancellation changes it
 	 */
 	epoch: string;
 	version: number;
@@ -9950,7 +9950,7 @@ export type PackedSeats = {
 	packed: Uint8Array;
 	version: number;
 	/**
-	 * the epoch of `version`; it changes after a restore from a backup
+	 * the epoch of `version`; a restore, another chart or a cancellation changes it
 	 */
 	epoch: string;
 	/**

@@ -27,7 +27,7 @@ import { CountsTopic, EventTopic, SideTopic, TicketTopic, Topic } from './topic.
  *
  * @typedef {object} Snapshot
  * @property {string} event_id
- * @property {string} epoch     the epoch of `version`; it changes after a restore from a backup
+ * @property {string} epoch     the epoch of `version`; a restore, another chart or a cancellation changes it
  * @property {number} version
  * @property {PackedMap} map    the state of every seat. This is your own copy; update it in `onDelta`
  * @property {number[]} [areas] the free places in each standing area, in the order of the chart
