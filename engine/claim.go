@@ -51,8 +51,9 @@ type claim struct {
 type claimPart struct {
 	ref       *catalog.Event
 	item      inventory.Item        // the seats or the search; its Channel is the hash of a channel's key, or zeros
-	terms     *boxoffice.EventTerms // the ticket types and the voucher; nil if the list prices apply
+	terms     *boxoffice.EventTerms // the version of the settings, the ticket types and the voucher; nil if the log needs none
 	people    int32                 // seats and standing places
+	ownPrices bool                  // the price depends on the terms, and not only on the places
 	repeats   bool                  // the part is a copy of the one before it, for a night of a span that sells alike
 	byChannel bool                  // the channel's key comes from the caller's channels, not from the request
 }

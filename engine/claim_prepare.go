@@ -249,8 +249,7 @@ func (c *claim) applySaleRules(ctx context.Context, r *HoldRequest, items []Item
 
 func (c *claim) isSimple(r *HoldRequest) bool {
 	first := &c.parts[0]
-	atListPrices := first.terms == nil
-	return atListPrices && !first.byChannel && r.namesOnlySeats(c.mode)
+	return !first.ownPrices && !first.byChannel && r.namesOnlySeats(c.mode)
 }
 
 // resolveOne gives the claim a single, resolved part. It serves quotes and changes of holds, which use a claim's checks but are

@@ -33,12 +33,17 @@ func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRe
 		}
 	}
 	asksForTerms := len(in.Tickets) > 0 || in.Voucher != "" || len(r.WaiveFees) > 0
-	if !part.ref.Prices.NeedsTerms && !asksForTerms && c.pkg == nil {
+	part.ownPrices = part.ref.Prices.NeedsTerms || asksForTerms || c.pkg != nil
+	// Once settings have been narrowed, the log needs the version with which each claim was checked.
+	if !part.ownPrices && !part.ref.Settings.Narrowed {
 		return nil
 	}
 
 	part.terms = c.termsMemory(i)
 	*part.terms = boxoffice.EventTerms{Event: part.ref.No, Settings: part.ref.Version}
+	if !part.ownPrices {
+		return nil
+	}
 	if i == 0 {
 		part.terms.Types = c.extra.fewTypes[:0]
 	}
@@ -191,9 +196,9 @@ func waivedFees(ref *catalog.Event, t *boxoffice.HoldTerms) []string {
 
 // setPrice sets the price of a new hold on one event. The holder has the hold, even if this returns an error.
 func (c *claim) setPrice(ctx context.Context, part *claimPart, res *shard.Result, granted *inventory.Granted, h *Hold) error {
-	// The list prices apply if the claim has no terms, and the log had the same version of the settings as this node. The log
-	// reports its version only in the result of a claim for a single event.
-	atListPrices := part.terms == nil && len(c.parts) == 1 && res.PricedAtSettings() == part.ref.Version
+	// The list prices apply only if the log had the same version of the settings as this node. The log reports its version only in
+	// the result of a claim for a single event.
+	atListPrices := !part.ownPrices && len(c.parts) == 1 && res.PricedAtSettings() == part.ref.Version
 	list := part.ref.Prices
 
 	// Most holds cost the sum of their seats' prices. Hold.Price computes the breakdown if somebody asks for it.
@@ -284,8 +289,8 @@ func (c *claim) equalNights(granted []inventory.Granted, first int) int {
 	return end - first
 }
 
-// bill prices what a part was granted. atListPrices means that the part has no terms, and was granted with its event's current
-// settings. Errors are marked as applied, since the hold exists.
+// bill prices what a part was granted. atListPrices means that the part has no prices of its own, and was granted with its
+// event's current settings. Errors are marked as applied, since the hold exists.
 func (c *claim) bill(ctx context.Context, p *claimPart, atListPrices bool, g *inventory.Granted) (sale billing.Sale, err error) {
 	// The log has granted the hold at exactly the settings that the terms name, so this node can compute the price, unless a
 	// channel may have prices of its own.

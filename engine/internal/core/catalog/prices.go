@@ -20,7 +20,7 @@ type PriceList struct {
 	ForBuyers *pricing.Settings // the ticket types and rules that a buyer without a channel sees
 	Chart     *chart.Index      // indexed by the log's seat numbers
 	Currency  string            // empty: nothing costs anything
-	// NeedsTerms means that every claim must carry terms: a price depends on more than the seat, or the settings are Narrowed.
+	// NeedsTerms means that every claim must carry terms: a price depends on more than the seat.
 	NeedsTerms bool
 	TypeLimits inventory.TypeLimits
 	// Unpriced lists the categories that lack a price although the event has prices. Only earlier releases accepted such settings.
@@ -43,7 +43,7 @@ func newPriceList(s *settings.Settings, c *chart.Index) *PriceList {
 	p.laterNight = sync.OnceValue(func() *pricing.List { return p.InSpan(pricing.SpanShare{}) })
 	p.Currency = p.List.Currency()
 	onlyByPlace := p.OnlyByPlace()
-	p.NeedsTerms = !onlyByPlace || s.Narrowed
+	p.NeedsTerms = !onlyByPlace
 
 	// With a price for each seat, a claim only adds numbers.
 	if p.Currency != "" && onlyByPlace {
