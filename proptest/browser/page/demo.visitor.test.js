@@ -85,6 +85,7 @@ test("the theatre's counter says that a box is sold whole", async (t) => {
   await boxSeats.fill('4');
   await page.keyboard.press('Enter');
   await page.getByText(/Held for \d/).waitFor();
+  await page.close(); // it is still reading the hold, and the demo stops first
 });
 
 test('a key of the visitor closes neither the page nor the console', async (t) => {
