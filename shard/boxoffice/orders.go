@@ -111,7 +111,8 @@ func (c *ChangeOrder) apply(o *Office, now int64, out *shard.Result) {
 			out.Err = inventory.ErrUnknownBooking
 			return
 		}
-		if out.Err = o.seats.RefuseStamp(c.Event, c.Booking, c.IfStamp); out.Err != nil {
+		out.Err = o.seats.RefuseStamp(c.Event, c.Booking, c.IfStamp)
+		if out.Err != nil {
 			return
 		}
 		old := o.read(c.Event).orders.of(c.Booking)
